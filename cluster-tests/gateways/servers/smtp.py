@@ -10,6 +10,7 @@ Options select how it behaves:
   --without MECHANISM             does not offer this way to log in
   --notices                       also record notifications of changed passwords and factors, which
                                   arrive in the background whenever a test creates a token
+  --quota N                       refuses everything after N mails, as Gmail does
   --mode ok                       accepts mail
          refuse-recipient         550 to RCPT
          refuse-mail              554 after the mail was sent
@@ -23,6 +24,7 @@ import argparse
 import asyncio
 import email
 import email.policy
+import itertools
 import json
 import logging
 import ssl
@@ -41,6 +43,7 @@ parser.add_argument("--user")
 parser.add_argument("--password")
 parser.add_argument("--without", action="append")
 parser.add_argument("--mode", default="ok")
+parser.add_argument("--quota", type=int, default=sys.maxsize)
 parser.add_argument("--notices", action="store_true")
 arguments = parser.parse_args()
 
@@ -68,6 +71,9 @@ def decode(raw: bytes) -> dict[str, object]:
     }
 
 
+accepted = itertools.count(1)
+
+
 class Handler:
     async def handle_EHLO(
         self, server: SMTP, session: Session, envelope: Envelope, hostname: str, responses: list[str]
@@ -92,6 +98,8 @@ class Handler:
         assert isinstance(envelope.content, bytes)
         if b"\r\nMessage-ID: <notice." in envelope.content and not arguments.notices:
             return "250 OK"
+        if next(accepted) > arguments.quota:
+            return "550 5.4.5 Daily user sending limit exceeded."
         record(
             {
                 "from": envelope.mail_from,

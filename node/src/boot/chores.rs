@@ -1,5 +1,5 @@
 //! Threads of low priority, for work that no RADIUS login waits for: checking, repairing and indexing the audit, the
-//! statistics, and RSA signatures.
+//! statistics, and RSA signatures. The work of staff has another set of such threads.
 //!
 //! That work comes in bursts of many milliseconds, and at the same moment on every node. At normal priority, each burst
 //! would hold up the logins under way.
@@ -8,6 +8,7 @@
 
 use std::io;
 
+use quorate_web::limits::{STAFF_BLOCKING_THREADS, STAFF_WORKERS};
 use rustix::process::{getpriority_process, setpriority_process};
 use tokio::runtime::{Builder, Handle, Runtime};
 
@@ -21,12 +22,24 @@ impl Chores {
     /// # Errors
     /// When the system provides no thread.
     pub(super) fn start() -> io::Result<Self> {
-        let runtime = Builder::new_multi_thread()
-            .worker_threads(1)
-            .thread_name("chores")
-            .on_thread_start(lower_priority)
-            .enable_all()
-            .build()?;
+        Self::build(Builder::new_multi_thread().worker_threads(1).thread_name("chores"))
+    }
+
+    /// The threads of the [`quorate_web::StaffPool`].
+    ///
+    /// # Errors
+    /// When the system provides no thread.
+    pub(super) fn for_staff() -> io::Result<Self> {
+        Self::build(
+            Builder::new_multi_thread()
+                .worker_threads(STAFF_WORKERS)
+                .max_blocking_threads(STAFF_BLOCKING_THREADS)
+                .thread_name("staff"),
+        )
+    }
+
+    fn build(builder: &mut Builder) -> io::Result<Self> {
+        let runtime = builder.on_thread_start(lower_priority).enable_all().build()?;
         Ok(Self(Some(runtime)))
     }
 

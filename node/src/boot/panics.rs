@@ -31,7 +31,15 @@ compile_error!("build with panic = \"unwind\", or a panic in one request ends th
 pub const SERVING_THREAD: &str = "node";
 
 /// How the names of threads begin whose panics are caught. The last two are sled's.
-const CONTAINED_THREADS: [&str; 6] = [SERVING_THREAD, "argon2-", "chores", "backup", "sled-io-", "log flusher"];
+const CONTAINED_THREADS: [&str; 7] = [
+    SERVING_THREAD,
+    "argon2-",
+    "chores",
+    "staff",
+    "backup",
+    "sled-io-",
+    "log flusher",
+];
 
 /// The least time between two reports of contained panics: whoever can cause one can cause thousands.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);

@@ -3,6 +3,7 @@
 use std::fs::{self};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{Cluster, Node, limits, process, wait};
 use serde_json::Value;
 
@@ -70,4 +71,22 @@ pub fn names(node: &Node, check: &str, found: &str, remedy: &str) -> Result<()> 
         ensure!(findings.iter().any(fits), "{findings:?}");
         Ok(())
     })
+}
+
+#[test]
+fn idle_connections_make_room_for_health_checks_and_the_listener_is_named() -> Result<()> {
+    let cluster = Cluster::on_loopback(1)?;
+    let (node, token) = (&cluster.nodes[0], serde_json::json!({"name": "idle", "role": "admin"}));
+    let token = node.api().post("/api/v1/api-tokens", &token)?;
+    let request = Request::get("/api/v1/policy").bearer(token["bearer"].as_str().context("no bearer")?);
+    let mut idle = Vec::new();
+    for number in 0..600_u16 {
+        let [high, low] = number.to_be_bytes();
+        let mut connection = Client::of(node).with_source([127, 1, high, low].into()).connect()?;
+        ensure!(connection.exchange(&request)?.status == 200, "connection {number}");
+        idle.push(connection);
+    }
+    Client::of(node).get("/readyz")?.text()?;
+    node.metrics()?;
+    names(node, "listeners", "listener is full", "more nodes")
 }

@@ -8,6 +8,7 @@ mod alerts_replicated;
 mod backup;
 pub mod certificates;
 mod certificates_expired;
+mod daily_limits;
 pub mod detours;
 mod devices;
 pub mod directory;

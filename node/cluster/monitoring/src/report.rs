@@ -86,6 +86,7 @@ impl Host for Process {
             gateways: self.outside.gateway_connections(),
             upstreams: Some(self.upstreams.connections()),
             impaired: Some(self.impaired_services()),
+            full_listeners: Some(quorate_app::places::full_listeners()),
             drops: self.drops.list(),
             settings: Some((self.settings)()),
             https: Some((self.https)()),

@@ -69,6 +69,8 @@ pub struct Attempt {
     pub server: String,
     /// Outcome.
     pub outcome: Outcome,
+    /// Whether it was refused because of the recipient or the message, and not because of the gateway.
+    pub concerns_only_message: bool,
 }
 
 /// How an attempt ended. Texts are one line, bounded, and free of codes, numbers and secrets.
@@ -239,6 +241,12 @@ pub(crate) enum Blame {
     Unclear,
     /// The network says that the number does not exist: no other gateway could reach it either.
     Recipient,
+}
+
+impl Blame {
+    pub(crate) fn concerns_only_message(self) -> bool {
+        matches!(self, Self::Message | Self::Recipient)
+    }
 }
 
 /// The steps of an attempt. Texts are masked as they are recorded.

@@ -182,7 +182,7 @@ impl ActiveGateway {
                 _ => None,
             };
             refused |= matches!(outcome, Outcome::Refused { .. });
-            self.push(server, outcome, attempts);
+            self.push(server, (outcome, blame), attempts);
             if next.is_some() {
                 return next;
             }
@@ -290,14 +290,15 @@ impl ActiveGateway {
     /// Records a message that was not even tried.
     fn note(&self, server: &str, outcome: Outcome, message: &Message, attempts: &mut Vec<Attempt>) {
         self.record(&Tried::without_steps(0, outcome.clone()), &message.to);
-        self.push(server, outcome, attempts);
+        self.push(server, (outcome, Blame::Gateway), attempts);
     }
 
-    fn push(&self, server: &str, outcome: Outcome, attempts: &mut Vec<Attempt>) {
+    fn push(&self, server: &str, (outcome, blame): (Outcome, Blame), attempts: &mut Vec<Attempt>) {
         attempts.push(Attempt {
             gateway: self.settings.name.clone(),
             server: server.to_owned(),
             outcome,
+            concerns_only_message: blame.concerns_only_message(),
         });
     }
 }

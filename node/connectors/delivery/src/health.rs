@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use crate::{
     attempt::{Blame, Outcome, Step, StepName},
-    limits::{FAILURES_BEFORE_BACKOFF, REFUSED_PEOPLE, SLOW_GATEWAY},
+    limits::{BLAMED_PEOPLE, FAILURES_BEFORE_BACKOFF, REFUSED_PEOPLE, SLOW_GATEWAY, WORKED_LATELY},
     message::Recipient,
 };
 
@@ -35,6 +35,8 @@ struct State {
     servers: BTreeMap<usize, Health<Failure>>,
     /// Hashes of the recipients that it refused without saying why, since it last accepted a message.
     refused: HashSet<u64>,
+    /// The same for those whom it has named as the cause.
+    blamed: HashSet<u64>,
     last_sent: Option<Instant>,
     last_error: Option<(Message, Instant)>,
 }
@@ -124,6 +126,7 @@ impl GatewayHealth {
                     .server(tried.at)
                     .succeeded((now - took).into_std(), now.into_std());
                 state.refused.clear();
+                state.blamed.clear();
                 state.last_sent = Some(now);
                 false
             }
@@ -131,6 +134,9 @@ impl GatewayHealth {
             Outcome::Refused { .. } | Outcome::Unreachable { .. } | Outcome::Unknown { .. } => {
                 if tried.blame == Blame::Unclear && state.refused.len() < REFUSED_PEOPLE {
                     state.refused.insert(self.hasher.hash_one(to.as_str()));
+                }
+                if tried.blame.concerns_only_message() && state.blamed.len() < BLAMED_PEOPLE {
+                    state.blamed.insert(self.hasher.hash_one(to.as_str()));
                 }
                 state.fail(tried, now)
             }
@@ -218,6 +224,11 @@ impl State {
         self.servers.entry(at).or_default()
     }
 
+    /// Accounts without a mailbox often sort together, so a gateway that has just worked is believed.
+    fn refuses_everyone(&self, now: Instant) -> bool {
+        self.blamed.len() == BLAMED_PEOPLE && self.last_sent.is_none_or(|at| now >= at + WORKED_LATELY)
+    }
+
     /// Returns whether the server has just started to back off.
     fn fail(&mut self, tried: &Tried, now: Instant) -> bool {
         self.last_error = Some((tried.outcome.message(), now));
@@ -227,6 +238,7 @@ impl State {
             Blame::Login => Fault::Password,
             Blame::Busy => Fault::Account,
             Blame::Unclear if self.refused.len() == REFUSED_PEOPLE => Fault::Account,
+            Blame::Message | Blame::Recipient if self.refuses_everyone(now) => Fault::Account,
             Blame::Unclear | Blame::Message | Blame::Recipient => {
                 self.server(tried.at).inconclusive();
                 return false;
@@ -359,6 +371,19 @@ mod tests {
         assert!(!health.rank(0, begun).0);
         let status = health.status("a", None, Duration::ZERO, begun);
         assert_eq!((status.consecutive_failures, status.counters.failed), (0, 200));
+    }
+
+    #[test]
+    fn a_gateway_that_blames_every_recipient_for_long_is_down() {
+        let (health, begun) = (GatewayHealth::default(), Instant::now());
+        health.record(&tried(accepted(), Blame::Gateway, begun), &number(1), begun);
+        let refuse = |to, at| health.record(&tried(refused("relay denied"), Blame::Message, at), &number(to), at);
+        let to_all = || (0..BLAMED_PEOPLE).map(|to| Phone::parse(&format!("+9053212345{to:02}"), "").unwrap());
+        for phone in to_all() {
+            let refused = tried(refused("relay denied"), Blame::Message, begun);
+            assert!(!health.record(&refused, &Recipient::Phone(phone), begun));
+        }
+        assert!(refuse(1, begun + WORKED_LATELY));
     }
 
     #[test]

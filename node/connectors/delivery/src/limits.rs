@@ -38,6 +38,12 @@ pub const REFUSED_RETRY: Duration = Duration::from_secs(5);
 /// numbers.
 pub const REFUSED_PEOPLE: usize = 3;
 
+/// The same if it says that each recipient is the cause: a round of scheduled emails.
+pub const BLAMED_PEOPLE: usize = 20;
+
+/// It is still believed for this long after it has accepted a message: several hundred scheduled emails.
+pub const WORKED_LATELY: Duration = Duration::from_secs(1_800);
+
 /// Consecutive failures after which a gateway is tried last. One or two happen on any network.
 pub const FAILURES_BEFORE_BACKOFF: u32 = 3;
 

@@ -15,6 +15,7 @@ use std::{
 };
 
 use quorate_outbound::{Account, BoxStream, LoginResult, Tls};
+use quorate_queue::{Bounds, Gate};
 use tokio::{
     net::TcpStream,
     time::{Instant, timeout_at},
@@ -22,12 +23,11 @@ use tokio::{
 use zeroize::Zeroizing;
 
 use crate::{
-    bulkhead::Bulkhead,
     connection::{Answer, Connection},
     controller::{ControllerStatus, Endpoint, Lease, Purpose},
     directory::Unavailable,
     failure::{Failure, Operation},
-    limits::{PART_MARGIN, PING, SHARE_MIN},
+    limits::{PART_MARGIN, PING, SHARE_MIN, WAITING_PER_WIDTH, WIDTH_UNDER_OVERLOAD},
     referred::ReferredServers,
     settings::{Controller, Kind, Security, ServiceAccount, Timeouts},
     transport,
@@ -42,7 +42,8 @@ pub(crate) struct Endpoints {
     all: Vec<Arc<Endpoint>>,
     shared: Arc<Shared>,
     referred: Arc<ReferredServers>,
-    bulkhead: Bulkhead,
+    bulkhead: Gate,
+    width: usize,
     /// Index of the controller that answered last; out of range if none did.
     active: AtomicUsize,
 }
@@ -62,6 +63,8 @@ pub(crate) struct Attempt {
     until: Instant,
     /// Whether a kept connection was used.
     reused: Arc<AtomicBool>,
+    /// Whether the request has spent most of its time in our own queue.
+    is_short_of_time: bool,
 }
 
 impl Endpoints {
@@ -80,7 +83,8 @@ impl Endpoints {
             all,
             shared: Arc::new(Shared { tls, account, timeouts }),
             referred: Arc::new(ReferredServers::new(logins)),
-            bulkhead: Bulkhead::new(width),
+            bulkhead: bulkhead(width),
+            width,
             active: AtomicUsize::new(usize::MAX),
         }
     }
@@ -96,7 +100,8 @@ impl Endpoints {
                 .collect(),
             shared: Arc::clone(&self.shared),
             referred: Arc::default(),
-            bulkhead: Bulkhead::new(self.bulkhead.load().width),
+            bulkhead: bulkhead(self.width),
+            width: self.width,
             active: AtomicUsize::new(usize::MAX),
         }
     }
@@ -107,7 +112,8 @@ impl Endpoints {
         deadline: Instant,
         work: impl Fn(Attempt) -> Work<'a, T>,
     ) -> Result<T, Unavailable> {
-        let _slot = self.bulkhead.enter(deadline).await?;
+        let turn = self.bulkhead.enter(deadline).await?;
+        let is_short_of_time = turn.waited() > deadline.saturating_duration_since(Instant::now());
         let mut failures = Vec::new();
         let mut order = Vec::from_iter(self.all.iter().enumerate());
         if self.all.iter().any(|endpoint| endpoint.slowness().is_some()) {
@@ -125,7 +131,11 @@ impl Endpoints {
                 endpoint.inconclusive();
                 break;
             }
-            let failure = match self.attempt(endpoint, now + share).run(&work).await {
+            let attempt = Attempt {
+                is_short_of_time,
+                ..self.attempt(endpoint, now + share)
+            };
+            let failure = match attempt.run(&work).await {
                 Ok(done) => {
                     self.answered(index, endpoint, now);
                     return Ok(done);
@@ -226,6 +236,7 @@ impl Endpoints {
             referred: Arc::clone(&self.referred),
             until,
             reused: Arc::default(),
+            is_short_of_time: false,
         }
     }
 
@@ -249,7 +260,7 @@ impl Endpoints {
         &self.shared.account
     }
 
-    pub(crate) fn bulkhead(&self) -> &Bulkhead {
+    pub(crate) fn bulkhead(&self) -> &Gate {
         &self.bulkhead
     }
 
@@ -314,7 +325,11 @@ impl Attempt {
             work(self.clone()).await
         };
         let done = timeout_at(self.until, with_repeat).await;
-        done.unwrap_or_else(|_| Err(Failure::TimedOut(begun.elapsed())))
+        match done.unwrap_or_else(|_| Err(Failure::TimedOut(begun.elapsed()))) {
+            // Our own queue must not pass for an outage, or a flood could bring remembered passwords into use.
+            Err(failure) if self.is_short_of_time => Err(failure.hurried()),
+            done => done,
+        }
     }
 
     /// Whether a kept connection explains the failure. After a timeout, it does if a new one is answered at once.
@@ -492,6 +507,14 @@ impl Attempt {
         }
         done
     }
+}
+
+/// Limits running and queued operations. A controller that accepts connections and never answers fills only this one.
+fn bulkhead(width: usize) -> Gate {
+    Gate::new(
+        width.min(WIDTH_UNDER_OVERLOAD)..=width,
+        Bounds::total(width * WAITING_PER_WIDTH),
+    )
 }
 
 /// Logs the service account in.

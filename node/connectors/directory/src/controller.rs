@@ -191,8 +191,9 @@ impl Endpoint {
 
     /// The connection that was used last, if one is still usable.
     pub(crate) fn idle(self: &Arc<Self>, wanted: Purpose, now: Instant) -> Option<Lease> {
-        let mut idle = self.idle.lock();
-        while let Some(mut connection) = idle[wanted as usize].pop() {
+        let idle = &mut self.idle.lock()[wanted as usize];
+        while let Some(place) = idle.iter().rposition(Connection::is_on_this_runtime) {
+            let mut connection = idle.remove(place);
             if connection.is_fresh(now) && connection.is_quiet() {
                 return Some(self.lease(connection, wanted));
             }

@@ -81,6 +81,8 @@ pub enum Failure {
     TooManyReferrals,
     /// It found the user, but the search for groups failed.
     Groups(#[source] Box<Failure>),
+    /// What looks like an outage, of a request that had little time left after waiting for its turn.
+    Hurried(#[source] Box<Failure>),
     /// The search base does not exist.
     NoBase {
         /// The configured base.
@@ -123,6 +125,7 @@ impl Failure {
             Self::Elsewhere { server, cause } => msg::referred_server_failed(server, cause.message()),
             Self::NotFoundSoFar(cause) => cause.message(),
             Self::TooManyReferrals => msg::too_many_referrals(REFERRALS_MAX),
+            Self::Hurried(cause) => cause.message(),
             Self::Groups(cause) => msg::group_search_failed(cause.message()),
             Self::NoBase { base, matched } if matched.is_empty() => msg::base_missing(base),
             Self::NoBase { base, matched } => msg::base_missing_below(base, matched),
@@ -171,7 +174,7 @@ impl Failure {
             Self::NoBase { .. } | Self::SizeLimit(_) | Self::Refused { .. } | Self::Unknown(_) => false,
             // Every controller refers to the same servers.
             Self::Elsewhere { .. } | Self::NotFoundSoFar(_) | Self::TooManyReferrals => false,
-            Self::Groups(why) => why.next_may_help(),
+            Self::Groups(why) | Self::Hurried(why) => why.next_may_help(),
             _ => true,
         }
     }
@@ -189,6 +192,16 @@ impl Failure {
         Self::Elsewhere {
             server: server.to_string(),
             cause: Box::new(self),
+        }
+    }
+
+    /// This failure, as one that proves no outage. A referred server's own attempt has decided that for its failures.
+    pub(crate) fn hurried(self) -> Self {
+        match self {
+            Self::Unknown(why) => Self::Unknown(Box::new(why.hurried())),
+            Self::Elsewhere { .. } | Self::NotFoundSoFar(_) => self,
+            _ if self.is_outage() => Self::Hurried(Box::new(self)),
+            _ => self,
         }
     }
 
@@ -217,6 +230,7 @@ impl Failure {
             | Self::TooManyReferrals
             | Self::NoBase { .. }
             | Self::SizeLimit(_)
+            | Self::Hurried(_)
             | Self::Refused { .. } => false,
             Self::Netlogon(why) => matches!(**why, NetlogonError::Io(_)),
             Self::Unknown(why) | Self::Groups(why) | Self::NotFoundSoFar(why) | Self::Elsewhere { cause: why, .. } => {
@@ -264,7 +278,7 @@ impl Failure {
     pub(crate) fn blames_controller(&self) -> bool {
         match self {
             Self::Referred(_) | Self::NoBase { .. } | Self::SizeLimit(_) | Self::Refused { .. } => false,
-            Self::Elsewhere { .. } | Self::NotFoundSoFar(_) | Self::TooManyReferrals => false,
+            Self::Elsewhere { .. } | Self::NotFoundSoFar(_) | Self::TooManyReferrals | Self::Hurried(_) => false,
             // One user's groups can take long on a controller that serves everyone else.
             Self::Groups(why) => !matches!(**why, Self::TimedOut(_) | Self::Busy { .. }) && why.blames_controller(),
             Self::TimedOut(waited) => *waited >= BLAMED_AFTER,

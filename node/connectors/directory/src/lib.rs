@@ -7,7 +7,7 @@
 //! examine: the same steps, one by one, each with a message for the operator
 //! ```
 //!
-//! - **One directory cannot slow another.** Each has its own bulkhead (`bulkhead.rs`), which limits running and queued
+//! - **One directory cannot slow another.** Each has its own bulkhead, which limits running and queued
 //!   operations. Beyond the limits the caller gets [`Unavailable::Full`] at once. A controller that accepts connections
 //!   and never answers fills only its own bulkhead.
 //! - **Every operation has one absolute deadline** and fails over within it: each controller gets a share of the
@@ -37,7 +37,6 @@
 mod account;
 mod active_directory;
 mod attempt;
-mod bulkhead;
 mod clock;
 mod connection;
 mod controller;
@@ -58,7 +57,6 @@ mod transport;
 mod wire;
 
 pub use account::AccountState;
-pub use bulkhead::Load;
 #[doc(hidden)]
 pub use connection::fuzzing;
 pub use controller::{ControllerStatus, Health};
@@ -71,6 +69,7 @@ pub use expiry::CertificateExpiry;
 pub use failure::{Diagnostic, Failure, Operation};
 pub use person::{Group, PasswordWarning, Person};
 pub use quorate_outbound::{CertificateRefused, Leaf};
+pub use quorate_queue::Load;
 pub use settings::{
     Attributes, ClientCertificate, Controller, Groups, Kind, MemberFormat, MsChap, Security, ServiceAccount, Settings,
     Timeouts, Trust,

@@ -32,6 +32,9 @@ pub const WIDTH_MAX: usize = 512;
 /// within a second from a healthy controller. With an unhealthy one, waiting is pointless anyway.
 pub const WAITING_PER_WIDTH: usize = 4;
 
+/// A bulkhead narrows to this many operations at most while the directory is so busy that its answers come too late.
+pub const WIDTH_UNDER_OVERLOAD: usize = 8;
+
 /// Size of one message from a controller. The requested attributes take a few kilobytes; a peer must not be able to
 /// grow our buffer at will.
 pub const MESSAGE_BYTES_MAX: usize = 1024 * 1024;

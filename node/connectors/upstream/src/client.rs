@@ -10,13 +10,14 @@ use quorate_app::detours::{Connector, Detours, RouteHealth};
 use quorate_app::nodes::Connection;
 use quorate_app::{Replica, TlsProfiles, upstream_secret};
 use quorate_core::{Revision, State, Upstream, UpstreamId};
+use quorate_queue::{Bounds, Gate};
 use quorate_radius::{AttributeType, Packet, ReceivedReply, Request, SharedSecret};
 use quorate_seal::KeyRing;
 use quorate_tls_profile::Tls;
 use tokio::time::Instant;
 
 use crate::server::{Server, Transport};
-use crate::{Metrics, SendError};
+use crate::{Metrics, SendError, limits};
 
 /// This node's client for all upstreams.
 pub struct UpstreamClient {
@@ -41,6 +42,7 @@ struct Group {
     tls: Option<Arc<Tls>>,
     transport: Transport,
     servers: Vec<Server>,
+    turns: Gate,
 }
 
 impl Answered {
@@ -57,6 +59,18 @@ impl Answered {
 /// A server's position as a letter. Some devices end a State at its first zero.
 fn letter(position: u8) -> u8 {
     b'A'.saturating_add(position)
+}
+
+fn turns_at(upstream: &Upstream) -> Gate {
+    let most = limits::OUTSTANDING_MAX * upstream.servers.len().max(1);
+    // A server that waits for users' phones is slow without being busy.
+    let waits_for_users = Duration::from_millis(upstream.timeout_ms.into()) > quorate_app::limits::LOGIN_DEADLINE;
+    let least = if waits_for_users {
+        most
+    } else {
+        limits::OUTSTANDING_UNDER_OVERLOAD
+    };
+    Gate::new(least..=most, Bounds::total(limits::WAITING_MAX))
 }
 
 impl UpstreamClient {
@@ -82,6 +96,13 @@ impl UpstreamClient {
         deadline: Instant,
     ) -> Result<Answered, SendError> {
         let group = self.group(upstream).ok_or(SendError::Unusable)?;
+        // A turn at the last moment would use up a code, and make the server look silent.
+        let reserve = crate::limits::TURN_RESERVE.min(deadline.saturating_duration_since(Instant::now()) / 2);
+        let _turn = group
+            .turns
+            .enter(deadline - reserve)
+            .await
+            .map_err(|_| SendError::Busy)?;
         request = request.attribute(AttributeType::PROXY_STATE, &marker(&self.replica.state()));
         let mut servers = Vec::from_iter((0..=u8::MAX).zip(&group.servers));
         if let Some((own, state)) = conversation.and_then(<[u8]>::split_first) {
@@ -170,6 +191,7 @@ impl UpstreamClient {
             transport: self.transport(upstream, tls.as_deref())?,
             tls,
             servers: upstream.servers.iter().map(|name| Server::new(name)).collect(),
+            turns: turns_at(upstream),
         });
         groups.retain(|id, _| state.upstream(*id).is_some());
         groups.insert(upstream.id, Arc::clone(&group));

@@ -6,6 +6,12 @@ use std::time::Duration;
 /// the open sockets. Further requests go to the next server.
 pub const OUTSTANDING_MAX: usize = 256;
 
+/// The same at all servers of an upstream together, while they are so busy that their replies come too late.
+pub const OUTSTANDING_UNDER_OVERLOAD: usize = 32;
+
+/// Requests that wait for one of these places: as many again.
+pub const WAITING_MAX: usize = 256;
+
 /// The time until a UDP request is first repeated; it doubles each time. The default timeout then allows three copies.
 pub const FIRST_RETRANSMISSION: Duration = Duration::from_millis(750);
 
@@ -18,3 +24,6 @@ pub const IDLE_CONNECTION: Duration = Duration::from_secs(240);
 
 /// A RadSec peer that takes longer to accept one packet has stopped reading, and is disconnected.
 pub const WRITE_WITHIN: Duration = Duration::from_secs(10);
+
+/// A request that waits for a turn needs this much time left for the answer.
+pub(crate) const TURN_RESERVE: Duration = Duration::from_secs(1);

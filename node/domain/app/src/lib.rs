@@ -66,7 +66,7 @@ pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifi
 pub use sessions::*;
 pub use users::courier::turns::{NoTurn, Turn, Turns};
 pub use users::groups::read_group;
-pub use users::hash_queue::{HashFigures, HashLane, HashQueue, HashRefused, HashSource};
+pub use users::hash_queue::{HashFigures, HashQueue, HashRefused};
 pub use users::names::{user_named, user_named_at, with_default_domain};
 pub use users::outages::{Notice, WatchedDirectories};
 pub use users::phones::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};

@@ -7,10 +7,11 @@ use quorate_app::detours::Outside;
 use quorate_core::Client;
 use quorate_directory::frame::{self, NoFrame};
 use quorate_outbound::BoxStream;
+use quorate_queue::on_behalf_of;
 use tokio::io::AsyncRead;
 use tokio::net::TcpStream;
 use tokio::sync::watch;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsAcceptor;
 use zeroize::Zeroizing;
 
@@ -205,7 +206,12 @@ impl Connection<'_> {
             Operation::Bind { name: [], password: [] } => Ok(LdapResult::SUCCESS.encode(request)),
             Operation::Bind { .. } if !self.is_protected && !options.allows_plaintext => Err(LdapResult::TLS_REQUIRED),
             Operation::Bind { name, password } => {
-                self.identity = Some(Box::pin(self.front.bind(client, options, self.source, name, password)).await?);
+                let ticket =
+                    self.front
+                        .authenticator
+                        .ticket_of((client, self.source), (name, None), Instant::now(), None);
+                let bind = Box::pin(self.front.bind(client, options, self.source, name, password));
+                self.identity = Some(on_behalf_of(ticket, bind).await?);
                 Ok(LdapResult::SUCCESS.encode(request))
             }
             Operation::RootDse { attributes } => {

@@ -78,6 +78,10 @@ impl Logins for AppLogins {
         self.authenticator.authenticate(request)
     }
 
+    fn follows_verified_factor(&self, request: &AccessRequest) -> bool {
+        self.authenticator.follows_verified_factor(request)
+    }
+
     fn cause_of_delay(&self) -> Silence {
         self.authenticator.cause_of(Silence::Late)
     }

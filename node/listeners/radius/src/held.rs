@@ -1,4 +1,4 @@
-//! The NAS behind a login that waits for its user's phone.
+//! The NAS behind a login that waits: in a queue, or for its user's phone.
 
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -42,6 +42,14 @@ impl<L: Logins> WaitingNas for Held<L> {
     fn longest_gap(&self) -> Duration {
         let now = Instant::now().into_std();
         self.intake.duplicates.lock().longest_gap(&self.key, now)
+    }
+
+    fn last_copy(&self) -> Option<Instant> {
+        self.intake
+            .duplicates
+            .lock()
+            .last_copy(&self.key)
+            .map(Instant::from_std)
     }
 
     fn hold_until(&self, until: Instant) {

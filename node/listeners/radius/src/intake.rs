@@ -200,10 +200,14 @@ impl<L: Logins> Intake<L> {
             Admission::New => {}
         }
         let pending = Pending::new(Arc::clone(self), key);
-        if self
-            .overload
-            .is_overloaded(self.in_flight_max - self.in_flight.available_permits(), received)
-        {
+        let in_flight = self.in_flight_max - self.in_flight.available_permits();
+        let is_overloaded = self.overload.is_overloaded(in_flight, received);
+        // To drop a later packet of a conversation would waste the work on the earlier ones.
+        let has_no_handshake = || {
+            packet.first(AttributeType::EAP_MESSAGE).is_some()
+                && self.logins.eap().is_some_and(|eap| eap.is_crowded(&sender.client))
+        };
+        if packet.first(AttributeType::STATE).is_none() && (is_overloaded || has_no_handshake()) {
             return self.discard(DropReason::Crowded, &peer);
         }
         let request = match AccessRequest::parse(packet, sender.secret()) {
@@ -245,6 +249,9 @@ impl<L: Logins> Intake<L> {
         let reply_to = request.reply_to.clone();
         let held = Arc::new(Held::new(Arc::clone(self), key));
         let login = self.login(request, packet, &sender, (fingerprint, received), &held);
+        if is_overloaded && !self.logins.follows_verified_factor(&login) {
+            return self.discard(DropReason::Crowded, &peer);
+        }
         // Judged only if the password is wrong as the first secret reveals it. It needs a fingerprint of its own: the
         // log remembers the verdict on the other.
         let second = sender.alternative().and_then(|sender| {

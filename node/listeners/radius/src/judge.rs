@@ -24,7 +24,7 @@ use crate::socket::Peer;
 /// panic), a later copy finds either the reply or no entry.
 pub(crate) struct Pending<L: Logins> {
     pub(crate) intake: Arc<Intake<L>>,
-    key: DuplicateKey,
+    pub(crate) key: DuplicateKey,
     pub(crate) answer: Option<Arc<[u8]>>,
 }
 

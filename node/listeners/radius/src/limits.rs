@@ -89,6 +89,9 @@ pub const EAP_SWEEP: Duration = Duration::from_secs(5);
 /// TLS handshakes of one client that wait for a thread. With RSA-2048, one core needs about half a second for them.
 pub const EAP_HANDSHAKES_PER_CLIENT: usize = 512;
 
+/// The same for all clients: a fifth of the handshakes that the table of conversations holds.
+pub const EAP_HANDSHAKES: usize = 1_024;
+
 /// EAP packets being forwarded to one node at once: a quarter of the streams of the connection, which Raft also uses.
 pub const EAP_FORWARDED_PER_NODE: usize = 64;
 

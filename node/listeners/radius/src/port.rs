@@ -19,6 +19,11 @@ pub trait Logins: Send + Sync + 'static {
     /// proposed by then may still be committed, and the fingerprint finds that result when the NAS retransmits.
     fn authenticate(&self, request: AccessRequest) -> impl Future<Output = Answer> + Send;
 
+    /// Whether the request answers a challenge that has followed a verified factor.
+    fn follows_verified_factor(&self, _request: &AccessRequest) -> bool {
+        false
+    }
+
     /// Why this node cannot process logins now; `None` if it can. Status-Server is answered only then, because a NAS
     /// that gets an answer, whatever it says, keeps sending.
     fn hindrance(&self) -> Option<String>;

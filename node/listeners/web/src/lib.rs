@@ -38,6 +38,7 @@ mod routes;
 mod secret;
 mod serve;
 mod site;
+mod staff;
 mod strangers;
 
 use axum::Router;
@@ -59,6 +60,7 @@ pub use observe::REQUEST_ID;
 pub use peer::Peer;
 pub use serve::{Caller, Entrance, ListenError, Proxies, Stop, UnixSocket, bind_tls, changing_tls_config, tls_config};
 pub use site::{Deps, WriteJoinToken};
+pub use staff::StaffPool;
 
 /// The HTTP side of one node.
 #[derive(Clone)]

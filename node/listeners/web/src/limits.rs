@@ -11,6 +11,9 @@ pub const CONNECTIONS: usize = 512;
 /// the same address, but not all, so that a single client cannot lock others out.
 pub const CONNECTIONS_PER_ADDRESS: usize = 384;
 
+/// Further connections while all others have a request in progress: enough for the health checks and scrapes of a moment.
+pub const SPARE_CONNECTIONS: usize = 32;
+
 /// Connections of the Unix socket; only root opens them.
 pub const UNIX_CONNECTIONS: usize = 64;
 
@@ -94,6 +97,22 @@ pub const ANONYMOUS_LINES_PER_SECOND: u32 = 1;
 /// How long browsers insist on a trusted certificate, in seconds: 180 days. That protects users who rarely sign in, and
 /// does not bind a host name for years.
 pub(crate) const STRICT_TRANSPORT_S: u32 = 180 * 86_400;
+
+/// Threads that answer staff. Pages take milliseconds, and a second thread lets them pass one that takes long.
+pub const STAFF_WORKERS: usize = 2;
+
+/// Threads for the long computations of staff, such as searches of all users; further ones wait. Exports, evidence and
+/// backups can occupy six of them, and need others themselves.
+pub const STAFF_BLOCKING_THREADS: usize = 12;
+
+/// Exports that collect their rows at the same time. Each occupies a thread.
+pub(crate) const EXPORTS: usize = 2;
+
+/// Exports that collect their rows or are being sent. Each holds a list of the whole site.
+pub(crate) const EXPORTS_IN_MEMORY: usize = 8;
+
+/// How long another export waits for its turn. Load balancers close a request after 20 to 60 s of silence.
+pub(crate) const EXPORT_WAIT: Duration = Duration::from_secs(15);
 
 /// Exports of evidence at the same time. Each occupies a thread, and keeps the state as it was at the start.
 pub(crate) const EVIDENCE_EXPORTS: usize = 2;

@@ -27,6 +27,7 @@ use axum::routing::{MethodFilter, MethodRouter, get, on, post};
 use quorate_api::endpoint::ROOT;
 use quorate_api::endpoints::*;
 use quorate_api::{Endpoint, Method, ProblemKind};
+use quorate_app::inherit_capture;
 use quorate_core::Configured;
 use quorate_core::Permission::{self, *};
 use serde::Serialize;
@@ -123,6 +124,10 @@ fn phones() -> Table {
 fn scrapers() -> Router<Site> {
     Router::new().route("/metrics", get(metrics::scrape))
 }
+
+/// The only endpoints behind a guard that run on the threads of logins. All others run in the
+/// [`StaffPool`](crate::StaffPool).
+const LOGIN_ENDPOINTS: [&str; 2] = [JUDGE_LOGIN.id, ASK_FOR_PASSKEY.id];
 
 /// Takes the place of the permission on routes that only a user's access token can call.
 const OWN: Option<Permission> = None;
@@ -377,7 +382,16 @@ impl Table {
 
 fn guarded_route(method: Method, needs: guard::Needs, handler: Handler<Call<Bytes>>) -> MethodRouter<Site> {
     let handler = Arc::new(handler);
-    let serve = move |State(site), request: Request| call::run(needs, handler, site, request);
+    let is_login = LOGIN_ENDPOINTS.contains(&needs.operation_id);
+    let serve = move |State(site): State<Site>, request: Request| async move {
+        let staff = site.staff.clone();
+        let call = call::run(needs, handler, site, request);
+        if is_login {
+            return call.await;
+        }
+        let ran = staff.run(inherit_capture(call)).await;
+        ran.unwrap_or_else(|problem| Failure::new(problem.kind).into_response())
+    };
     on(filter(method), serve)
 }
 
@@ -419,5 +433,16 @@ mod tests {
             assert_eq!(BTreeSet::from_iter(listed.iter().copied()), ids);
             assert_eq!(listed.len(), ids.len(), "none twice");
         }
+    }
+
+    /// Nothing whose cost grows with the site may join these.
+    #[test]
+    fn only_logins_and_phones_bypass_the_staff_pool() {
+        let contract = quorate_api::endpoints::all();
+        let bypassing = contract
+            .iter()
+            .filter(|it| it.is_open || LOGIN_ENDPOINTS.contains(&it.id));
+        let sections = BTreeSet::from_iter(bypassing.filter_map(|it| it.path.split('/').nth(1)));
+        assert_eq!(sections, BTreeSet::from(["logins", "phones"]));
     }
 }

@@ -36,6 +36,7 @@ pub struct Deps {
     pub signer: Arc<dyn HeadSigner>,
     pub statistics: Arc<dyn LoginStatistics>,
     pub clock: Arc<dyn Clock>,
+    pub staff: crate::StaffPool,
     /// This node.
     pub node: NodeId,
     /// The registry for the metrics of all parts; this crate adds `quorate_http_…`.

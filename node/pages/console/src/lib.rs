@@ -38,7 +38,7 @@ use axum::Router;
 use quorate_app::nodes::Nodes;
 use quorate_core::NodeId;
 use quorate_ui::{Services, csv};
-use quorate_web::InProcessApi;
+use quorate_web::{InProcessApi, StaffPool};
 
 pub use crate::pages::gateways::{Preset, PresetField};
 pub use crate::pages::imports::{ImportPeers, Imports};
@@ -49,6 +49,8 @@ pub use crate::probe::{Probe, Prober};
 pub struct Console {
     pub services: Arc<Services>,
     pub api: InProcessApi,
+    /// Runs every page that needs a permission.
+    pub staff: StaffPool,
     /// On the first node of a cluster, if its setup was not finished when it started.
     pub setup: Option<Arc<dyn setup::Machine>>,
     pub prober: Arc<dyn Prober>,

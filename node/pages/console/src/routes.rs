@@ -9,6 +9,9 @@ use quorate_ui::routes::{Effect, Gate, Handler, Routes as Shared};
 use crate::frame::{help, menu::Menu};
 use crate::prelude::*;
 
+/// The only pages that bypass the [`quorate_web::StaffPool`]. Nothing whose cost grows with the site may join them.
+const OPEN_PAGES: [&str; 3] = ["/sign-in", "/setup", "/quorum/live"];
+
 #[must_use]
 pub(crate) struct Routes {
     steps: Vec<Step>,
@@ -78,6 +81,10 @@ impl Routes {
         Fut: Future<Output = Response> + Send + 'static,
     {
         require_help(path);
+        assert!(
+            OPEN_PAGES.iter().any(|it| path.starts_with(it)),
+            "invariant: {path} needs a permission, or it would run on the threads of logins"
+        );
         let path = path.to_owned();
         self.then(move |table, console| {
             let console = console.clone();
@@ -97,7 +104,7 @@ impl Routes {
             effect: Effect::Shows,
             permission: Some(Permission::ReadUsers),
             upload_bytes: 0,
-            handler: for_console(Box::new(otherwise), console, self.menu),
+            handler: for_console(Box::new(otherwise), console, self.menu, false),
         })
     }
 
@@ -114,6 +121,7 @@ impl Routes {
     fn gated(mut self, path: &str, effect: Effect, permission: Permission, upload_bytes: usize, run: Boxed) -> Self {
         require_help(path);
         let (path, menu) = (path.to_owned(), self.menu);
+        let is_download = effect == Effect::Reveals || path.ends_with(".csv") || path.contains("/export");
         #[cfg(test)]
         self.listed.push((path.clone(), effect, permission));
         self.steps.push(Box::new(move |table, console| {
@@ -121,7 +129,7 @@ impl Routes {
                 effect,
                 permission: Some(permission),
                 upload_bytes,
-                handler: for_console(run, console, menu),
+                handler: for_console(run, console, menu, is_download),
             };
             table.gated(&path, gate)
         }));
@@ -134,10 +142,21 @@ impl Routes {
     }
 }
 
-/// Gives the handler the console's [`Visit`] in place of the toolkit's.
-fn for_console(handler: Boxed, console: &Arc<Console>, menu: &'static Menu) -> Box<dyn Handler> {
-    let console = console.clone();
-    Box::new(move |base: quorate_ui::Visit| handler.run(Visit::new(base, console.clone(), menu)))
+/// Gives the handler the console's [`Visit`] in place of the toolkit's, and keeps it off the threads of logins.
+fn for_console(handler: Boxed, console: &Arc<Console>, menu: &'static Menu, is_download: bool) -> Box<dyn Handler> {
+    let (console, handler) = (console.clone(), Arc::<dyn Handler<Visit>>::from(handler));
+    Box::new(move |base: quorate_ui::Visit| {
+        let (is_export, staff) = (is_download || base.is_export(), console.staff.clone());
+        let (visit, handler) = (Visit::new(base, console.clone(), menu), handler.clone());
+        let page = async move { handler.run(visit).await };
+        async move {
+            let ran = match is_export {
+                true => staff.export(page).await,
+                false => staff.run(page).await,
+            };
+            ran.map_err(Refused)?
+        }
+    })
 }
 
 /// The routes are the same on every node, so a missing row fails every test that starts one.

@@ -19,6 +19,7 @@ pub mod browser;
 mod bundle;
 pub mod captcha;
 pub mod csv;
+mod download;
 pub mod form;
 pub mod geography;
 pub mod handover;
@@ -44,6 +45,7 @@ use quorate_app::{Administrator, AuditReader, Clock, LoginStatistics, Recaptcha,
 
 pub use crate::assets::Asset;
 pub use crate::bundle::{Bundle, Translation};
+pub use crate::download::Download;
 pub use crate::layout::{Content, Frame};
 pub use crate::pages::{branding, language, passkeys, sign_in, trouble};
 pub use crate::refused::Refused;

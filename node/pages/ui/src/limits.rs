@@ -57,3 +57,6 @@ pub(crate) const UNBROKEN_BYTES: usize = 22;
 
 /// Apps that a sentence names before it only counts the rest: about three lines on a phone.
 pub const APPS_NAMED: usize = 5;
+
+/// Rows in one piece of a download: some milliseconds of work.
+pub const PIECE_ROWS: usize = 1_000;

@@ -35,6 +35,12 @@ pub struct Gateway {
     /// How many messages it takes at a time, from all nodes together. Absent if there is no limit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_once: Option<u16>,
+    /// How many messages its provider takes in 24 hours. Absent if there is no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub daily_limit: Option<u32>,
+    /// With such a limit: the messages that count against it now, from all nodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sent_in_last_day: Option<u32>,
     pub enabled: bool,
     /// Fields with secrets are present, but empty.
     #[cfg_attr(test, schema(value_type = Object))]
@@ -128,6 +134,10 @@ pub struct GatewaySettings {
     /// How many messages it may be given at a time by all nodes together, up to 1,000; 0 for no limit. Default: 3 for
     /// Microsoft 365, 4 for Graph, otherwise 0. Refused until every node runs a release that knows this field.
     pub at_once: Option<u16>,
+    /// How many messages its provider takes in 24 hours; 0 for no limit. Bulk email waits once three quarters are used.
+    /// Default: 2,000 for Google Workspace, 500 for Gmail, 10,000 for Microsoft 365, otherwise 0. Refused until every
+    /// node runs a release that knows this field.
+    pub daily_limit: Option<u32>,
     /// Replaced as a whole, except for secrets that are absent or empty.
     /// An admin must send a secret again if its destination changes: a server, URL, header, TLS mode, CA or proxy.
     #[cfg_attr(test, schema(value_type = Option<Object>, example = json!({"kind": {"smtp": {

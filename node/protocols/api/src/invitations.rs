@@ -15,6 +15,9 @@ pub struct Invitation {
     pub mailed_to: String,
     /// Whether it can still be used.
     pub valid: bool,
+    /// Whether its email waits until a message gateway has room. It is valid for a week from then.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub queued: bool,
     /// In ms since 1970.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
@@ -49,7 +52,8 @@ pub struct Invite {
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Invited {
     pub user: String,
-    /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
+    /// `mailed`, or `queued` until a message gateway has room.
+    /// With a code to hand over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
     /// `no_password`, `has_pin`, `reset_by_email`. Skipped: `had_factor` (call `/users/{user}/allow-enrolment` first),
     /// `already_invited`, `not_invited`, `not_mailable`, `has_enrolled`, `disabled`, `above_role`, `protected_admin`,
     /// `own_approver` (the user approves your logins), `too_many_tokens`, `changed`, `nowhere_to_enrol`

@@ -198,7 +198,7 @@ pub use risk_policies::{RiskMode, RiskPolicy, RiskPolicySettings};
 pub use risk_what_if::{RiskAffectedUser, RiskExample, RiskOutcomes, RiskScoreCount, RiskWhatIf, RiskWhatIfAnswer};
 pub use role_mappings::{MappedMember, RoleMapping, RoleMappingSettings};
 pub use roles::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule};
-pub use rollout::{RolloutGroup, RolloutProgress, RolloutQuery, RolloutUser, Wave};
+pub use rollout::{EmailQueue, RolloutGroup, RolloutProgress, RolloutQuery, RolloutUser, Wave};
 pub use rules::{Rule, RuleConditions, RuleSettings};
 pub use scopes::{OwnAccess, Scope, ScopeHolder, ScopeSettings};
 pub use sessions::UserSession;
@@ -214,8 +214,8 @@ pub use upgrade::{EndRestartTurn, FinalizeQuery, NodeRelease, RestartTurn, Stric
 pub use upstreams::{Upstream, UpstreamSettings};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, StaffCredential, User, UserQuery};
 pub use vitals::{
-    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, Pressure,
-    RecentFailure, Resilience, Tolerance, Vitals,
+    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, FullListener, NodeTolerance, NodeVitals,
+    Pressure, RecentFailure, Resilience, Tolerance, Vitals,
 };
 pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 

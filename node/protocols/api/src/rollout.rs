@@ -18,6 +18,20 @@ pub struct Wave {
 pub struct RolloutProgress {
     /// By application, and then by date.
     pub groups: Vec<RolloutGroup>,
+    /// Absent unless invitations or reminders wait to be emailed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emails: Option<EmailQueue>,
+}
+
+/// The invitations and reminders that wait for their turn, or for room in the daily limit of a message gateway.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct EmailQueue {
+    pub waiting: u64,
+    /// When the last one is expected to be sent, in ms since 1970.
+    pub ends_ms: u64,
+    /// The users whose first notice of their deadline is expected after that deadline.
+    pub too_late: u64,
 }
 
 /// The active users who get their date in one application from the same wave, or from none.

@@ -102,6 +102,21 @@ pub struct NodeVitals {
     /// The alerts of this node that are not over.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alerts: Vec<ActiveAlert>,
+    /// Its listeners that had no free place for a connection within the last five minutes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub full_listeners: Vec<FullListener>,
+}
+
+/// A listener that is at its limit of connections, in total or from one address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct FullListener {
+    /// `HTTPS` or `RadSec`.
+    pub listener: String,
+    /// Connections that had to make room, since it became full.
+    pub closed: u64,
+    /// Connections for which none could.
+    pub refused: u64,
 }
 
 /// The share of the last ten seconds in which work waited for a resource, in the node's control group or on its machine.

@@ -114,6 +114,11 @@ impl<K: Clone + Eq + Hash> DuplicateCache<K> {
             .map_or(Duration::ZERO, |entry| entry.longest_gap(now))
     }
 
+    /// When the latest copy of a request has arrived.
+    pub fn last_copy(&self, key: &K) -> Option<Instant> {
+        self.entries.get(key).map(|entry| entry.heard)
+    }
+
     /// Number of cached requests.
     pub fn len(&self) -> usize {
         self.entries.len()

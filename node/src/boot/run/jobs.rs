@@ -31,7 +31,7 @@ pub(super) fn start(
     config: &Config,
     parts: &UseCases,
     stack: &Stack,
-    chores: &Handle,
+    (chores, staff): (&Handle, &Handle),
     background: &mut Background,
 ) -> Id {
     let (node, replica, clock) = (parts.node, &parts.replica, Arc::new(SystemClock));
@@ -66,7 +66,7 @@ pub(super) fn start(
     );
     let raft = stack.raft.clone();
     let is_leader = move || raft.role() == Role::Leader;
-    background.spawn(Job::Synchronisation, synchronise(is_leader, administrator));
+    background.spawn_on(Job::Synchronisation, synchronise(is_leader, administrator), staff);
     let peers = Arc::new(stack.raft.clone());
     let maintenance = ArchiveMaintenance::new(stack.archive.clone(), stack.published.clone(), peers);
     let maintaining = async move { maintenance.run().await };
@@ -76,9 +76,9 @@ pub(super) fn start(
     let pending = PendingKeeper::new(replica.clone(), clock.clone(), node);
     background.spawn(Job::Undo, async move { pending.run().await });
     background.spawn(Job::Sessions, parts.identity_provider.clone().run());
-    background.spawn(Job::Emails, parts.administrator.bulk.clone().send_on_schedule());
+    background.spawn_on(Job::Emails, parts.administrator.bulk.clone().send_on_schedule(), staff);
     background.spawn(Job::Emails, parts.administrator.users.clone().send_notices());
-    background.spawn(Job::Sessions, parts.administrator.users.clone().end_accounts());
+    background.spawn_on(Job::Sessions, parts.administrator.users.clone().end_accounts(), staff);
     background.spawn(Job::Accounting, parts.accounting.clone().run());
     background.spawn(Job::Sessions, parts.radius_accounting.clone().send_disconnects());
     let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);

@@ -155,7 +155,7 @@ struct Node {
     background: JoinSet<()>,
     /// The only background job that the node can do without.
     statistics: task::Id,
-    _chores: Chores,
+    _chores: [Chores; 2],
     reporting: Reporting,
     alerting: Alerting,
     drain: drain::Steps,
@@ -171,7 +171,7 @@ impl Node {
         let join_address = info.cluster.clone();
         let (listen, clock) = (config.cluster.listen, Arc::new(SystemClock));
         let stack = Stack::start(config, data_dir, listen, info, &keys, metrics.observers(), clock)?;
-        let chores = Chores::start()?;
+        let (chores, staff) = (Chores::start()?, Chores::for_staff()?);
         let parts = UseCases::new(
             config,
             &stack,
@@ -190,7 +190,13 @@ impl Node {
         stack.certificates.keep(&stack.answers, &mut background).await;
         let tls = tls(&parts, &stack, &mut background)?;
         key_store::register(&metrics.registry, &parts.keys)?;
-        let statistics = jobs::start(config, &parts, &stack, chores.handle(), &mut background);
+        let statistics = jobs::start(
+            config,
+            &parts,
+            &stack,
+            (chores.handle(), staff.handle()),
+            &mut background,
+        );
         panics::register(&metrics.registry)?;
         super::log_queue::register(&metrics.registry)?;
         former::register(&metrics.registry, stack.former.clone())?;
@@ -211,8 +217,9 @@ impl Node {
         let (http_stop, stopping) = watch::channel(false);
         let ldap = ldap::serve(config, &parts, keys.clone(), &tls, &metrics).await?;
         let setup = setup::resume(config, &stack, keys, &mut background);
-        let web = web(config, &parts, &stack, &metrics, nodes.clone())?;
-        let console = Arc::new(console(&parts, &stack, &web, &tls, nodes, setup));
+        let pool = quorate_web::StaffPool::new(staff.handle().clone());
+        let web = web(config, &parts, &stack, &metrics, nodes.clone(), pool.clone())?;
+        let console = Arc::new(console(&parts, &stack, &web, &tls, nodes, setup, pool));
         let web = web.with_pages(console.router(), quorate_manual::router()).with_portals(
             quorate_portal::router(&console.services, &console.nodes),
             quorate_portal::sealed_router(&console.services, &console.nodes),
@@ -230,7 +237,7 @@ impl Node {
             http_stop,
             background: background.into_tasks(),
             statistics,
-            _chores: chores,
+            _chores: [chores, staff],
             reporting,
             alerting,
             drain,

@@ -177,6 +177,7 @@ pub(super) fn web(
     stack: &Stack,
     metrics: &Metrics,
     nodes: Arc<Nodes>,
+    staff: quorate_web::StaffPool,
 ) -> Result<Web, BootError> {
     let attempts = GatewayAttempts::register(&metrics.registry, parts.outside.clone())?;
     let (source, schedule) = (parts.backups.clone(), parts.schedule.clone());
@@ -193,6 +194,7 @@ pub(super) fn web(
         signer: stack.certificates.clone(),
         statistics: parts.statistics.clone(),
         clock: Arc::new(SystemClock),
+        staff,
         node: parts.node,
         registry: metrics.registry.clone(),
         refresh: Box::new(move || attempts.refresh()),
@@ -232,6 +234,7 @@ pub(super) fn console(
     tls: &Tls,
     nodes: Arc<Nodes>,
     setup: Option<Arc<dyn Machine>>,
+    staff: quorate_web::StaffPool,
 ) -> Console {
     let certificates = tls.store.clone();
     Console {
@@ -246,6 +249,7 @@ pub(super) fn console(
             bundle: &quorate_ui_bundle::BUNDLE,
         }),
         api: web.inside(),
+        staff,
         nodes,
         presets: crate::boot::presets::all(),
         directory_defaults: quorate_adapters::directories::defaults(),

@@ -55,6 +55,7 @@ pub const HTTPS_PORT: Check = Check("HTTPS port", Help::at("docs/guide/operate/m
 pub const ISOLATION: Check = Check("isolation", Help::at("docs/guide/operate/monitoring.md#isolation"));
 pub const JOBS: Check = Check("jobs", Help::at("docs/guide/operate/monitoring.md#background-jobs"));
 pub const LINK: Check = Check("link", Help::at("docs/guide/install/sites.md#a-broken-link"));
+pub const LISTENERS: Check = Check("listeners", Help::at("docs/guide/operate/monitoring.md#full-listeners"));
 pub const PROGRESS: Check = Check("progress", Help::at("docs/guide/install/sites.md#a-node-cannot-commit"));
 pub const LOCAL_READS: Check = Check("local reads", Help::at("docs/guide/install/sites.md#local-reads"));
 pub const MEMBER: Check = Check("member", Help::at("docs/guide/operate/runbooks/dead-node.md"));

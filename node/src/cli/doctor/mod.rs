@@ -9,6 +9,7 @@ mod health;
 mod isolation;
 mod jobs;
 mod links;
+mod listeners;
 mod local_reads;
 mod machine;
 mod members;
@@ -85,6 +86,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             if let Some(view) = &view {
                 findings.extend(expiries::check(view, now_ms()));
                 findings.extend(jobs::check(view));
+                findings.extend(listeners::check(view));
                 findings.extend(isolation::check(&api, &view.status).await);
                 findings.extend(services::check(view));
             }

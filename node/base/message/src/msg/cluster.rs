@@ -24,6 +24,7 @@ messages! {
     s3_access_key_rejected() = "the access key ID or its secret is wrong; check the backup schedule";
     evidence_in_progress() = "Other exports of evidence are in progress.";
     backups_in_progress() = "Other backups are in progress.";
+    exports_in_progress() = "Other exports are in progress. Try again when they have finished.";
     restart_program_missing() = "its executable no longer exists";
     restart_configuration_invalid() = "its configuration file is invalid; run `quorate config check` on that node";
     join_token_used() = "has already been used by a node";

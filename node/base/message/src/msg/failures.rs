@@ -40,6 +40,7 @@ messages! {
     job_overdue(minutes) = "it has not finished its work within {minutes} minutes";
     address_data_not_current(names) = "the data of these sources is missing or due: {names}";
     notices_not_sent() = "notices about changed accounts could not be sent yet";
+    scheduled_emails_paused() = "invitations and reminders pause for an hour, because the message gateways keep failing";
     job_waits_for_cluster() = "it waits until this node has caught up with the cluster";
     job_stopped() = "an internal error has stopped it";
     rotation_waits_for_secret() = "a secret cannot be decrypted; the leader's log names it";

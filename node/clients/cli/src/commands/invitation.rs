@@ -111,6 +111,12 @@ impl InvitationCommand {
                  `quorate user set USER --password`",
             );
         }
+        if rows.iter().any(|row| row.result == "queued") {
+            remark(
+                "note: emails marked \"queued\" are sent when the daily limit of a message gateway has room for them; \
+                 `quorate rollout status` shows how long that takes",
+            );
+        }
         if rows.iter().any(|row| row.result == "had_factor") {
             remark(
                 "note: a directory has removed the factor of users marked \"had factor\"; verify their identity, \
@@ -180,11 +186,15 @@ fn link(sent: &EnrolmentLink) -> String {
 fn awaited(invitations: &[Invitation]) -> String {
     let mut sorted = Vec::from_iter(invitations);
     sorted.sort_by_key(|one| &one.user);
-    let until = |one: &Invitation| one.expires_ms.filter(|_| one.valid).map(utc);
+    let until = |one: &Invitation| match one.expires_ms {
+        Some(expires_ms) if one.valid => utc(expires_ms),
+        _ if one.queued => "queued".to_owned(),
+        _ => "no longer valid".to_owned(),
+    };
     Table::of(sorted)
         .column("USER", |one| &one.user)
         .column("MAILED TO", |one| or_dash(&one.mailed_to))
-        .column("VALID UNTIL", |one| shown_or(until(one), "no longer valid"))
+        .column("VALID UNTIL", until)
         .column("GROUPS", |one| or_dash(&one.groups.join(", ")))
         .render("No open invitations.")
 }

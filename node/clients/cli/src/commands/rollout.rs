@@ -2,14 +2,14 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{PageQuery, RolloutProgress, RolloutQuery, RolloutUser, endpoints};
-use quorate_message::utc;
+use quorate_message::{counted, utc};
 
 use crate::{
     Context,
     api::Connection,
     exit::Done,
     listing::Listing,
-    output::{Table, shown_or},
+    output::{Table, remark, shown_or},
     times,
 };
 
@@ -53,7 +53,14 @@ impl RolloutCommand {
         match self.action {
             Action::Status => {
                 let progress = api.ask(endpoints::SHOW_ROLLOUT, &[]).await?;
-                context.format.show(&progress, groups);
+                context.format.show(&progress, status);
+                if let Some(emails) = progress.emails.filter(|it| it.too_late > 0) {
+                    remark(format!(
+                        "warning: {} will reach their deadline before their first email; postpone it, or add a message \
+                         gateway",
+                        counted(emails.too_late, "user")
+                    ));
+                }
                 Ok(())
             }
             Action::List {
@@ -74,6 +81,17 @@ impl RolloutCommand {
             }
         }
     }
+}
+
+fn status(progress: &RolloutProgress) -> String {
+    let Some(emails) = &progress.emails else {
+        return groups(progress);
+    };
+    let (waiting, ends) = (counted(emails.waiting, "email"), utc(emails.ends_ms));
+    format!(
+        "{}\n\n{waiting} waiting, the last until about {ends}.",
+        groups(progress).trim_end()
+    )
 }
 
 fn groups(progress: &RolloutProgress) -> String {

@@ -27,6 +27,8 @@ pub(super) struct Carried {
     /// The outcome of the last attempt.
     #[n(3)]
     pub outcome: Option<quorate_message::Message>,
+    #[n(4)]
+    pub is_recipient_refused: bool,
 }
 
 impl Gateways {
@@ -93,6 +95,7 @@ impl Gateways {
                 report: Report::Unknown,
                 attempts: 1,
                 retry_after: None,
+                is_recipient_refused: false,
                 outcome: Some(quorate_message::Message::verbatim(
                     "the node that sends for this one did not answer",
                 )),
@@ -183,6 +186,9 @@ impl Carried {
             report,
             attempts: sent.attempts().len().try_into().unwrap_or(u8::MAX),
             retry_after,
+            // Without any attempt, no gateway serves the recipient.
+            is_recipient_refused: report == Report::Failed
+                && sent.attempts().last().is_none_or(|it| it.concerns_only_message),
             outcome: sent.attempts().last().map(|it| it.outcome.message()),
         }
     }
@@ -197,6 +203,7 @@ impl Carried {
             report: next.report,
             attempts: self.attempts.saturating_add(next.attempts),
             retry_after,
+            is_recipient_refused: next.is_recipient_refused,
             outcome: next.outcome.or(self.outcome),
         }
     }

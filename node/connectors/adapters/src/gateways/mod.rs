@@ -213,7 +213,7 @@ impl Notifier for Gateways {
             Kind::Http(http) if http.sends_html() => Some(Level::THIRD),
             _ => (!gateway.is_of_first_release()).then_some(Level::SECOND),
         };
-        let at_once = gateway.known_limit();
+        let (at_once, daily_limit) = (gateway.known_limit(), gateway.known_daily_limit());
         // The record has the name and priority that count. Changing these copies would be audited as a new connection.
         if let Some(former) = &former {
             gateway.name.clone_from(&former.gateway.name);
@@ -225,6 +225,7 @@ impl Notifier for Gateways {
             channels,
             kept: Zeroizing::new(kept),
             at_once,
+            daily_limit,
             level,
             redirected: redirected.unwrap_or_default(),
         })
@@ -270,19 +271,22 @@ impl Notifier for Gateways {
     async fn send(
         &self,
         gateways: &[Arc<Gateway>],
+        allowed: &[GatewayId],
         wording: &CustomTemplates,
         message: &Message,
         deadline: Instant,
     ) -> Delivery {
         let carried = async {
-            self.carry(gateways, letter_of(gateways, wording, message)?, deadline)
-                .await
+            let mut letter = letter_of(gateways, wording, message)?;
+            letter.gateways.retain(|id| allowed.contains(id));
+            self.carry(gateways, letter, deadline).await
         };
         match carried.await {
             Ok(carried) => Delivery {
                 report: carried.report,
                 attempts: carried.attempts,
                 retry_after: carried.retry_after,
+                is_recipient_refused: carried.is_recipient_refused,
             },
             Err(why) => {
                 tracing::warn!(code = %message.id, why, "cannot compose a message; it is not sent");
@@ -290,6 +294,7 @@ impl Notifier for Gateways {
                     report: Report::Failed,
                     attempts: 0,
                     retry_after: None,
+                    is_recipient_refused: true,
                 }
             }
         }

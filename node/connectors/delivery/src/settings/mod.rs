@@ -198,6 +198,30 @@ impl Gateway {
         }
     }
 
+    /// How many messages its provider takes from one mailbox in 24 hours, if that is known.
+    #[must_use]
+    pub fn known_daily_limit(&self) -> Option<u32> {
+        const GOOGLE_WORKSPACE: u32 = 2_000;
+        const FREE_GMAIL: u32 = 500;
+        const EXCHANGE_ONLINE: u32 = 10_000;
+        let smtp = match &self.kind {
+            Kind::Smtp(smtp) => smtp,
+            Kind::Http(http) => {
+                return http
+                    .url
+                    .starts_with("https://graph.microsoft.com/")
+                    .then_some(EXCHANGE_ONLINE);
+            }
+            Kind::Smpp(_) | Kind::Console => return None,
+        };
+        let limit_at = |server: &SmtpServer| match &*server.host.to_ascii_lowercase() {
+            "smtp.gmail.com" if smtp.from.to_ascii_lowercase().ends_with("@gmail.com") => Some(FREE_GMAIL),
+            "smtp.gmail.com" => Some(GOOGLE_WORKSPACE),
+            host => host.ends_with(".office365.com").then_some(EXCHANGE_ONLINE),
+        };
+        smtp.servers.iter().filter_map(limit_at).min()
+    }
+
     /// Whether release 0.1 can read these settings. It refuses what it does not know.
     #[must_use]
     pub fn is_of_first_release(&self) -> bool {

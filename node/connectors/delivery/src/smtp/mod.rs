@@ -113,16 +113,16 @@ impl SmtpEngine {
         trace: &mut Trace,
     ) -> Result<Accepted, AttemptError> {
         let utf8 = self.utf8(to, session)?;
-        let by_message = Blame::Message;
         let from = format!("MAIL FROM:<{}>{utf8}", self.from.as_str());
-        session.command(&from).await?.positive(by_message)?;
+        // A mailbox that is over its quota refuses MAIL or DATA. The server does not know the recipient yet.
+        session.command(&from).await?.positive(Blame::Gateway)?;
         let recipient = session.command(&format!("RCPT TO:<{}>", to.as_str())).await?;
-        recipient.positive(by_message)?;
-        session.command("DATA").await?.code(354, by_message)?;
+        recipient.positive(Blame::Message)?;
+        session.command("DATA").await?.code(354, Blame::Unclear)?;
         session.write(content).await?;
         trace.commit();
         let reply = session.command(".").await?;
-        reply.positive(by_message)?;
+        reply.positive(Blame::Unclear)?;
         Ok(Accepted::new(reply.text(), reply.queued_as()))
     }
 

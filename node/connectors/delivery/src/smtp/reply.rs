@@ -63,7 +63,12 @@ impl Reply {
 
     /// 4xx means that the same command may succeed later (RFC 5321 section 4.2.1).
     pub(super) fn refusal(&self, blame: Blame) -> AttemptError {
-        let blame = if self.is_of_server() { Blame::Gateway } else { blame };
+        let blame = match blame {
+            _ if self.is_of_server() => Blame::Gateway,
+            Blame::Gateway | Blame::Message | Blame::Unclear if self.is_over_quota() => Blame::Busy,
+            Blame::Unclear if self.is_of_mailbox() => Blame::Message,
+            other => other,
+        };
         let retry_after = (400..500).contains(&self.code).then_some(REFUSED_RETRY);
         AttemptError::postponed(self.text(), blame, retry_after)
     }
@@ -74,6 +79,21 @@ impl Reply {
         let enhanced = self.lines.first().and_then(|line| line.split(' ').next());
         let subject = enhanced.and_then(|status| status.split('.').nth(1));
         self.code == 421 || subject == Some("3")
+    }
+
+    /// Some servers check the recipient only after the data: an unknown, disabled or full mailbox (RFC 3463).
+    fn is_of_mailbox(&self) -> bool {
+        let status = self
+            .lines
+            .first()
+            .and_then(|line| line.split(' ').next()?.split_once('.'));
+        matches!(status, Some((_, "1.1" | "2.1" | "2.2")))
+    }
+
+    /// Gmail's `550 5.4.5`, and Exchange Online's `554 5.2.0` with this name in its text.
+    fn is_over_quota(&self) -> bool {
+        let is_quota = |line: &String| line.starts_with("5.4.5 ") || line.contains("SubmissionQuotaExceeded");
+        self.lines.iter().any(is_quota)
     }
 
     /// The queue ID that most servers return with an accepted message: `queued as 4F2A…`.
@@ -109,6 +129,7 @@ mod tests {
     fn a_refusal_may_be_temporary_and_the_servers_own_fault() {
         for (code, text, wanted) in [
             (550, "5.1.1 no such mailbox", (Blame::Message, false)),
+            (550, "5.4.5 Daily user sending limit exceeded.", (Blame::Busy, false)),
             (552, "5.3.4 too big", (Blame::Gateway, false)),
             (450, "4.2.0 greylisted", (Blame::Message, true)),
             (451, "try again later", (Blame::Message, true)),

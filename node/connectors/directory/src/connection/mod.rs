@@ -16,7 +16,7 @@ use ldap3::{
     exop::PasswordModify,
 };
 use quorate_outbound::BoxStream;
-use tokio::time::Instant;
+use tokio::{runtime::Handle, time::Instant};
 
 use self::driver::Driver;
 pub(crate) use self::{answer::Answer, entry::Entry};
@@ -29,6 +29,8 @@ use crate::{
 pub(crate) struct Connection {
     ldap: Ldap,
     driver: Driver,
+    /// The one whose threads drive it.
+    runtime: tokio::runtime::Id,
     opened: Instant,
     used: Instant,
     /// A search was left before its result, so the controller may still be sending entries.
@@ -88,6 +90,7 @@ impl Connection {
         Ok(Self {
             ldap,
             driver,
+            runtime: Handle::current().id(),
             opened: now,
             used: now,
             has_open_search: false,
@@ -182,6 +185,11 @@ impl Connection {
     pub(crate) async fn answers_by(&mut self, until: Instant) -> bool {
         let _ = self.search(Query::entry("", &["1.1"]), until).await;
         self.is_fit()
+    }
+
+    /// Whether the caller's own threads drive it. A login must not wait for the slower threads of staff.
+    pub(crate) fn is_on_this_runtime(&self) -> bool {
+        self.runtime == Handle::current().id()
     }
 
     /// Whether it may be reused after a pause.

@@ -41,10 +41,10 @@ pub use self::{
 use parking_lot::Mutex;
 use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{Account, Identity, Leaf};
+use quorate_queue::{Load, NoTurn};
 
 use crate::{
     attempt::{Attempt, Endpoints},
-    bulkhead::{Load, NoSlot},
     connection::Entry,
     controller::{ControllerStatus, Endpoint},
     failure::Failure,
@@ -282,11 +282,11 @@ impl SearchSettings {
     }
 }
 
-impl From<NoSlot> for Unavailable {
-    fn from(none: NoSlot) -> Self {
+impl From<NoTurn> for Unavailable {
+    fn from(none: NoTurn) -> Self {
         match none {
-            NoSlot::Full => Self::Full,
-            NoSlot::TimedOut => Self::TimedOut(Vec::new()),
+            NoTurn::Full => Self::Full,
+            NoTurn::TimedOut => Self::TimedOut(Vec::new()),
         }
     }
 }

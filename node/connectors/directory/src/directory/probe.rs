@@ -1,7 +1,7 @@
 //! Tests the route to a directory by looking up a name that no one has, also at the servers that referrals name.
 //!
-//! A probe sends no user's password, waits in no queue, and leaves the health of the servers as it is. Any answer shows
-//! that the route works, even a refusal.
+//! A probe sends no user's password, waits in no queue, and leaves the health of the servers as it is. A refusal shows
+//! that the route works, but not that it reaches the servers behind referrals.
 
 use std::time::Duration;
 
@@ -12,7 +12,6 @@ use super::{Directory, Referrals, or_reference};
 use crate::{
     attempt::Attempt,
     connection::{Connection, Found, Query},
-    failure::Failure,
     limits::{PERSON_ENTRIES_MAX, TIMEOUT_MAX},
     settings::Controller,
 };
@@ -92,26 +91,19 @@ impl Directory {
         progress
     }
 
-    /// `None` if the server has fallen silent, or has closed the connection.
+    /// `None` without an answer to the search. A node that cannot log in must not seem to reach more than the others.
     async fn look_up(&self, attempt: &Attempt, mut connection: Connection, base: &str) -> Option<Found> {
         // The retries of a refused password are few, and belong to the logins.
         if attempt.doubts_account() {
-            return Some(Found::default());
+            return None;
         }
         // The login outlasts the probe, or a slow refusal would never be recorded, and every probe would repeat it.
         let patient = attempt.ending_at(Instant::now() + TIMEOUT_MAX);
         let login = tokio::spawn(async move { patient.log_in_on(&mut connection).await.map(|()| connection) });
         let filter = self.settings.filter_for(NAME);
         let query = Query::subtree(base, &filter, &["1.1"], PERSON_ENTRIES_MAX);
-        let found = match timeout_at(attempt.deadline(), login).await.ok()?.ok()? {
-            Ok(mut connection) => or_reference(connection.search(query, attempt.deadline()).await),
-            Err(failure) => Err(failure),
-        };
-        match found {
-            Ok(found) => Some(found),
-            Err(Failure::TimedOut(_) | Failure::Closed(_)) => None,
-            Err(_) => Some(Found::default()),
-        }
+        let mut connection = timeout_at(attempt.deadline(), login).await.ok()?.ok()?.ok()?;
+        or_reference(connection.search(query, attempt.deadline()).await).ok()
     }
 }
 

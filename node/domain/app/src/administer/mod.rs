@@ -51,8 +51,8 @@ pub use self::access::{Access, AccessChange, BearerRefused, IssuedApiToken, Sign
 pub use self::admission::{Admission, GeoAdmission};
 pub use self::analysis::{Analysis, ExplainSpec, Explained, Outage, RiskReplaySpec, WhatIf, WhatIfError, WhatIfSpec};
 pub use self::bulk::{
-    BulkAction, BulkActions, BulkJob, BulkRow, InvitationRound, MissingFilter, RowOutcome, SentLink, TokenAction,
-    UserAction, needs_enrolment_allowed, takes_registration_codes,
+    BulkAction, BulkActions, BulkJob, BulkRow, EmailQueue, InvitationRound, MissingFilter, RowOutcome, SentLink,
+    TokenAction, UserAction, needs_enrolment_allowed, takes_registration_codes,
 };
 pub(crate) use self::cluster::ca_key_aad;
 pub use self::cluster::{

@@ -42,6 +42,6 @@ fn is_invitation(change: &ChangeEntry) -> bool {
     let mut kinds = kinds.flat_map(|it| it.old.iter().chain(&it.new));
     matches!(
         change.kind,
-        ChangeKind::SendReminder | ChangeKind::WarnOfDeadline | ChangeKind::InviteNewUser
+        ChangeKind::SendReminder | ChangeKind::QueueInvitation | ChangeKind::WarnOfDeadline | ChangeKind::InviteNewUser
     ) || kinds.any(|kind| matches!(kind, Value::Labels(label) if &**label == CodeKind::Registration.into_str()))
 }

@@ -20,6 +20,7 @@ use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use super::{Answer, Authenticator, Login, Silence};
+use crate::limits;
 use crate::users::hash_queue::HashRefused;
 use crate::users::names::fold_received_name;
 
@@ -46,26 +47,28 @@ impl Authenticator {
         if checks.is_account_refused {
             self.read_refused_account(login).await;
         }
-        if checks == PasswordChecks::default() || !self.may_be_local_or_default(login) {
-            return match self.stands_out_in_overload(login, checks) {
-                true => Answer::silent(Silence::Overloaded),
-                false => reject,
-            };
-        }
-        match self.do_remaining_work(login, checks).await {
+        let done = match checks != PasswordChecks::default() && self.may_be_local_or_default(login) {
+            true => self.do_remaining_work(login, checks).await,
+            false => self.wait_like_other_names(login, checks).await,
+        };
+        match done {
             Ok(()) => reject,
             // A local user gets no reply either.
             Err(HashRefused) => Answer::silent(Silence::Overloaded),
         }
     }
 
-    /// Whether a login needed no hash where other names need one, and would find no room for it. Its reject would then
-    /// reveal something about the name.
-    fn stands_out_in_overload(&self, login: &Login, checks: PasswordChecks) -> bool {
-        (checks.skipped > 0 || login.client.radius().migration_upstream.is_some())
+    /// A login that needed no hash, where other names need one, waits in the same backlog. A reply that others do not
+    /// get would reveal something about the name.
+    async fn wait_like_other_names(&self, login: &Login, checks: PasswordChecks) -> Result<(), HashRefused> {
+        let stands_out = (checks.skipped > 0 || login.client.radius().migration_upstream.is_some())
             && matches!(login.request.credential, Credential::Typed(_))
-            && !login.has_hashed.load(Ordering::Relaxed)
-            && self.deps.hashes.is_overloaded(self.lane(login))
+            && !login.has_hashed.load(Ordering::Relaxed);
+        if !stands_out {
+            return Ok(());
+        }
+        let deadline = login.deadline - limits::FURTHER_HASHES_RESERVE;
+        self.deps.hashes.wait_for_turn(self.ticket(login), deadline).await
     }
 
     /// Delays the end of a login whose local password found no room in the hash queue. A directory's name finds that

@@ -6,10 +6,11 @@ use std::sync::atomic::Ordering;
 
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
 use quorate_core::{
-    Command, ConversationId, Fingerprint, Level, Method, Outcome, Reason, Refusal, Report, Sealed, Stamp, State,
-    TokenId, TokenKind, UserId, Verdict,
+    Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId, TokenKind, UserId,
+    Verdict,
 };
 use quorate_credentials::in_normal_form;
+use quorate_queue::Precedence;
 use quorate_seal::{Field, NONCE_LEN, PasswordVerifier, SealError, StateBinding};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -166,15 +167,18 @@ impl Authenticator {
         verifier: Arc<PasswordVerifier>,
         password: Zeroizing<Vec<u8>>,
     ) -> Result<bool, HashRefused> {
-        let (hashes, lane) = (&self.deps.hashes, self.lane(login));
+        let (hashes, mut ticket) = (&self.deps.hashes, self.ticket(login));
+        // A wrong password can need more hashes than the right one, so a refusal would tell them apart without counting
+        // the guess.
         if login.has_hashed.load(Ordering::Relaxed) {
-            return hashes.verify_further(lane, verifier, password, login.deadline).await;
+            ticket.precedence = Precedence::Started;
+            return hashes.verify(ticket, verifier, password, login.deadline).await;
         }
         let deadline = match verifier.is_foreign() {
             true => login.deadline - limits::FURTHER_FOREIGN_HASHES_RESERVE * (1 + u32::from(login.is_converted)),
             false => login.deadline - limits::FURTHER_HASHES_RESERVE,
         };
-        let is_right = hashes.verify(lane, verifier, password, deadline).await?;
+        let is_right = hashes.verify(ticket, verifier, password, deadline).await?;
         login.has_hashed.store(true, Ordering::Relaxed);
         Ok(is_right)
     }
@@ -271,9 +275,9 @@ impl Authenticator {
         }
         if let Some(draft) = draft {
             self.courier.send_if_confirmed(draft, &command, &outcome);
-            if let (Some(_), Command::QueueCode(queue), Outcome::Queued { .. }) = (state.isolation(), &command, outcome)
-            {
-                self.require_delivery(queue.request, login.deadline).await?;
+            if let (Command::QueueCode(queue), Outcome::Queued { .. }) = (&command, outcome) {
+                self.check_delivery(state, queue.request, &mut send, login.deadline)
+                    .await?;
             }
         }
         // The next step looks for the question in this node's state.
@@ -287,16 +291,6 @@ impl Authenticator {
             Outcome::Done { .. } | Outcome::Node(_) => return Err(Silence::Refused.into()),
         }
         Ok(send.answer(&outcome))
-    }
-
-    /// An isolated site may reach no message gateway. Without an answer, the NAS can still try another node.
-    async fn require_delivery(&self, request: Fingerprint, deadline: Instant) -> Result<(), Silence> {
-        let mut applied = self.deps.replica.applied();
-        let report = || self.deps.state().dispatch(request)?.report;
-        let changes = async { while report().is_none() && applied.changed().await.is_ok() {} };
-        let _elapsed = tokio::time::timeout_at(deadline, changes).await;
-        let is_sent = matches!(report(), Some(Report::Sent { .. }));
-        is_sent.then_some(()).ok_or(Silence::NoQuorum)
     }
 
     /// A challenge reveals that the password was right, but it needs no log entry. A quorum must therefore have

@@ -14,6 +14,7 @@ use quorate_core::command::RememberPassword;
 use quorate_core::login::{CheckPassword, DirectoryVerdict};
 use quorate_core::{Command, Directory, RememberedPassword, State, User, UserId};
 use quorate_credentials::in_normal_form;
+use quorate_queue::Ticket;
 use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -22,7 +23,6 @@ use super::evaluate::Performed;
 use super::{Authenticator, Login, Silence};
 use crate::limits;
 use crate::ports::aad;
-use crate::users::hash_queue::HashLane;
 
 /// Passwords that this process knows to be remembered: for each user, a digest of the password and its time.
 #[derive(Default)]
@@ -59,12 +59,15 @@ impl Authenticator {
             return;
         };
         let deadline = login.deadline.min(Instant::now() + limits::REMEMBER_PATIENCE);
-        let (lane, typed) = (self.lane(login), in_normal_form(check.candidate()));
-        if self.is_remembered(directory, user, &typed, lane, deadline).await {
+        let (ticket, typed) = (self.ticket(login), in_normal_form(check.candidate()));
+        if self
+            .is_remembered(directory, user, &typed, ticket.clone(), deadline)
+            .await
+        {
             return;
         }
         let aad = aad(Field::RememberedPassword, user.id.0);
-        let Ok(verifier) = self.deps.seal_password(aad, &typed, lane, deadline).await else {
+        let Ok(verifier) = self.deps.seal_password(aad, &typed, ticket, deadline).await else {
             return;
         };
         let command = Command::RememberPassword(RememberPassword {
@@ -84,7 +87,7 @@ impl Authenticator {
         directory: &Directory,
         user: &User,
         typed: &Zeroizing<Vec<u8>>,
-        lane: HashLane,
+        ticket: Ticket,
         deadline: Instant,
     ) -> bool {
         let now_ms = self.deps.now_ms();
@@ -99,7 +102,7 @@ impl Authenticator {
         let Ok(verifier) = self.open_verifier(Field::RememberedPassword, user.id, &held.verifier) else {
             return false;
         };
-        match self.deps.hashes.verify(lane, verifier, typed.clone(), deadline).await {
+        match self.deps.hashes.verify(ticket, verifier, typed.clone(), deadline).await {
             Ok(true) => {
                 self.remembered.lock().note(user.id, digest);
                 true

@@ -28,6 +28,7 @@ mod approval;
 mod average;
 mod budget;
 mod decision;
+mod delivery;
 #[cfg(test)]
 mod device_tests;
 mod devices;
@@ -63,6 +64,7 @@ mod passkeys;
 mod patience;
 mod phone;
 mod previous_password;
+mod queueing;
 mod rating;
 #[cfg(test)]
 mod readiness_tests;
@@ -92,7 +94,7 @@ mod tests;
 mod unfinished;
 mod upstream;
 
-use std::hash::{BuildHasher, RandomState};
+use std::hash::RandomState;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -106,6 +108,7 @@ use quorate_core::{
     site_of,
 };
 use quorate_pacing::Buckets;
+use quorate_queue::on_behalf_of;
 use quorate_seal::{KeyRing, StateBinding};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -142,7 +145,6 @@ use crate::clients::received::Typed;
 use crate::limits;
 use crate::ports::{Deps, Upstreams};
 use crate::users::courier::Courier;
-use crate::users::hash_queue::{HashLane, HashSource};
 use crate::users::names::fold_received_name;
 
 /// Evaluates logins. One per node, for any number of concurrent logins.
@@ -161,7 +163,7 @@ pub struct Authenticator {
     last_reads: Mutex<LastReads>,
     /// Held during a lookup of configured names that other logins can do without.
     name_lookup: tokio::sync::Mutex<()>,
-    /// Random for each process, so that no one can choose names that share a lane of the hash queue.
+    /// Random for each process, so that no one can choose names that share a lane of a queue.
     lanes: RandomState,
     pub(crate) courier: Courier,
     /// Which passwords of directory users are remembered already.
@@ -269,20 +271,40 @@ impl Authenticator {
             return Answer::silent(Silence::Sealed);
         }
         let mut login = self.prepare(access);
+        let state = self.deps.state();
+        let asks_outside = state.directories().next().is_some() || state.upstreams().next().is_some();
+        drop(state);
+        if !asks_outside {
+            return self.look_up_and_settle(&mut login, evaluated_as, checked).await;
+        }
+        let ticket = self.ticket(&login);
+        Box::pin(on_behalf_of(
+            ticket,
+            self.look_up_and_settle(&mut login, evaluated_as, checked),
+        ))
+        .await
+    }
+
+    async fn look_up_and_settle(
+        &self,
+        login: &mut Login,
+        evaluated_as: &mut Option<UserName>,
+        checked: &mut OutsideChecks,
+    ) -> Answer {
         let has_directories = self.deps.state().directories().next().is_some();
-        if has_directories && let Err(silence) = Box::pin(self.look_up(&mut login)).await {
-            *evaluated_as = login.request.user;
+        if has_directories && let Err(silence) = Box::pin(self.look_up(login)).await {
+            evaluated_as.clone_from(&login.request.user);
             return Answer::silent(silence);
         }
         evaluated_as.clone_from(&login.request.user);
         if login.outer_name().is_some()
-            && let Err(silence) = Box::pin(self.look_up_outer_name(&mut login)).await
+            && let Err(silence) = Box::pin(self.look_up_outer_name(login)).await
         {
             return Answer::silent(silence);
         }
         login.forwarded_verdicts = std::mem::take(&mut checked.directories);
         *login.upstream_replies.get_mut() = std::mem::take(&mut checked.upstreams);
-        let answer = self.settle(&mut login).await;
+        let answer = self.settle(login).await;
         checked.directories = std::mem::take(login.directory_verdicts.get_mut());
         checked.upstreams = std::mem::take(login.upstream_replies.get_mut());
         answer
@@ -441,23 +463,6 @@ impl Authenticator {
             Conversation::from_bytes(&plain).ok().map(Box::new)
         });
         opened.map_or(OpenedState::Unreadable, OpenedState::Conversation)
-    }
-
-    /// The login's lane in the hash queue.
-    fn lane(&self, login: &Login) -> HashLane {
-        let request = &login.request;
-        let sender = (site_of(request.source), &request.calling_station_id);
-        HashLane {
-            client: request.client,
-            source: match login.user_site() {
-                Some(site) => HashSource::user_at(site),
-                None => HashSource::Shared(self.lanes.hash_one(sender)),
-            },
-            user: match &request.user {
-                Some(name) => self.lanes.hash_one(self.deps.state().meant(name)),
-                None => self.lanes.hash_one(&request.user_name),
-            },
-        }
     }
 }
 

@@ -18,6 +18,11 @@ pub trait WaitingNas: Send + Sync {
     /// The longest time so far between two copies of the request, or since the last one.
     fn longest_gap(&self) -> Duration;
 
+    /// When the latest copy of the request has arrived. None if its listener gets no copies.
+    fn last_copy(&self) -> Option<Instant> {
+        None
+    }
+
     /// The login waits for a user and is answered by this time.
     fn hold_until(&self, until: Instant);
 

@@ -31,8 +31,8 @@ impl Authenticator {
         if broken.is_empty() {
             let history = History::open(&self.deps.keys, rules, user);
             let history = history.map_err(|_| undecryptable_verifier(Some(user.id)))?;
-            let (lane, typed) = (self.lane(login), in_normal_form(check.candidate()));
-            broken.extend(history.check(&self.deps.hashes, lane, &typed, login.deadline).await?);
+            let (ticket, typed) = (self.ticket(login), in_normal_form(check.candidate()));
+            broken.extend(history.check(&self.deps.hashes, ticket, &typed, login.deadline).await?);
         }
         Ok(check.answer(sentences(&broken)))
     }
@@ -46,7 +46,7 @@ impl Authenticator {
         let aad = verifier_aad(set.user().ok_or(Silence::Refused)?.id);
         let sealing = self
             .deps
-            .seal_password(aad, set.candidate(), self.lane(login), login.deadline);
+            .seal_password(aad, set.candidate(), self.ticket(login), login.deadline);
         let command = set.command(sealing.await?);
         let outcome = propose_renewal(&self.deps, &command, login.deadline).await?;
         Ok(set.answer(&outcome))

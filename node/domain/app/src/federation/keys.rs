@@ -1,6 +1,7 @@
 //! Quorate's own signing keys. The first key for each purpose is generated when it is first needed.
 
 use std::collections::HashMap;
+use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
@@ -10,9 +11,10 @@ use quorate_core::limits::DAY_MS;
 use quorate_core::{Der, KeyPurpose, Level, SigningAlgorithm, SigningKey, SigningKeyId, SigningKeySettings, State};
 use quorate_message::msg;
 use quorate_oauth::jwt;
+use quorate_queue::{Bounds, Gate, Lane};
 use quorate_signing::{Certificate, KeyType, NewKey, PrivateKey};
 use serde_json::{Value, json};
-use tokio::sync::Semaphore;
+use tokio::time::Instant;
 
 use super::{IdentityProvider, Rejection, limits};
 use crate::Edit;
@@ -23,7 +25,8 @@ pub(super) struct OwnKeys {
     opened: Mutex<HashMap<SigningKeyId, Arc<PrivateKey>>>,
     /// Anyone can ask for the first key, so only one request generates it.
     generating: tokio::sync::Mutex<()>,
-    signing: Semaphore,
+    signing: Gate,
+    audiences: RandomState,
 }
 
 impl Default for OwnKeys {
@@ -32,7 +35,11 @@ impl Default for OwnKeys {
         Self {
             opened: Mutex::default(),
             generating: tokio::sync::Mutex::default(),
-            signing: Semaphore::new(2 * processors),
+            audiences: RandomState::new(),
+            signing: Gate::new(
+                2 * processors..=2 * processors,
+                Bounds::total(limits::SIGNATURES_WAITING),
+            ),
         }
     }
 }
@@ -95,20 +102,31 @@ impl IdentityProvider {
         claims: Value,
     ) -> Result<String, Rejection> {
         let id = key.id.to_string();
-        self.with_key(key, move |private| jwt::sign(private, &id, media_type, &claims))
-            .await
+        let audience = claims["aud"].to_string();
+        self.with_key(key, &audience, move |private| {
+            jwt::sign(private, &id, media_type, &claims)
+        })
+        .await
     }
 
+    /// Audiences take turns, so that a flood at one client delays no other.
     pub(super) async fn with_key<T: Send + 'static>(
         &self,
         key: &SigningKey,
+        audience: &str,
         sign: impl FnOnce(&PrivateKey) -> T + Send + 'static,
     ) -> Result<T, Rejection> {
         let private = self.open_key(key).ok_or(NoKey)?;
         let (SigningAlgorithm::Rs256, Some(signers)) = (key.algorithm, &self.signers) else {
             return Ok(sign(&private));
         };
-        let _turn = self.keys.signing.acquire().await;
+        let lane = Lane {
+            client: self.keys.audiences.hash_one(audience),
+            ..Lane::ADMINISTRATION
+        };
+        let deadline = Instant::now() + crate::limits::LOGIN_DEADLINE;
+        let turn = self.keys.signing.enter_as(lane.into(), deadline).await;
+        let _turn = turn.map_err(|_| Rejection::unavailable())?;
         signers
             .spawn_blocking(move || sign(&private))
             .await

@@ -113,3 +113,6 @@ pub const ATTRIBUTES_WARNING_BYTES: usize = 2_000;
 /// The index of identities is rebuilt when it has doubled and grown by this many rows, which drops the values that users
 /// have given up.
 pub const STALE_IDENTITIES: usize = 10_000;
+
+/// RSA signatures that may wait for a thread: about a second's work for one processor.
+pub const SIGNATURES_WAITING: usize = 1_024;

@@ -350,7 +350,7 @@ impl IdentityProvider {
             .filter(|key| key.enabled)
             .ok_or(Problem::NoKey)?
             .clone();
-        self.with_key(&stored.clone(), move |key| {
+        self.with_key(&stored.clone(), &saml.provider.entity_id, move |key| {
             sign(Signer {
                 key,
                 certificate: &stored.certificate.0,

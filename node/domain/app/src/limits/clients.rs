@@ -41,3 +41,10 @@ pub const AGENT_VERSION_BYTES: usize = 64;
 
 /// Lifetime of a machine token. Tokens stay in deployment scripts, which should be renewed at least once a year.
 pub const MACHINE_TOKEN_LIFETIME_S_MAX: u64 = 366 * 86_400;
+
+/// The part of a listener's places that strangers can take from idle authenticated connections, as a divisor. With fewer,
+/// new connections would displace each other before their handshakes end.
+pub const STRANGERS_SHARE: usize = 4;
+
+/// How long a listener is reported after it was last full: the time that it takes an operator to look.
+pub const FULL_LISTENER_SHOWN: std::time::Duration = std::time::Duration::from_secs(300);

@@ -86,6 +86,9 @@ pub const DETOUR_REQUESTS: usize = 128;
 /// The same for one service, so that one that hangs leaves room for the others.
 pub const DETOUR_REQUESTS_PER_SERVICE: usize = 64;
 
+/// Those that wait for their turn: as many as the queue of a directory holds, and more.
+pub const DETOUR_REQUESTS_WAITING: usize = 512;
+
 /// Listings and LDAP connections that a node keeps for its peers: as many as its own LDAP front end may have.
 pub const PARKED_FOR_PEERS: usize = 2_048;
 

@@ -24,7 +24,7 @@ pub const DEADLINE_ALERT_BEFORE_MS: u64 = 7 * 86_400_000;
 /// How long after the deadline the alert lasts, in ms: over a weekend.
 pub const DEADLINE_ALERT_AFTER_MS: u64 = 3 * 86_400_000;
 
-/// Consecutive failed reminders that suggest an outage, rather than a wrong address.
+/// Consecutive scheduled emails that fail because of their gateway, and so suggest an outage.
 pub const REMINDER_FAILURES: usize = 3;
 
 /// The pause after them, so that an outage does not use up everyone's reminders.
@@ -45,6 +45,13 @@ pub const PREFIX_CHARS: usize = 5;
 
 /// How long all gateways together may take to send a message: a user does not wait longer before asking again.
 pub const CARRY_DEADLINE: Duration = Duration::from_secs(60);
+
+/// A gateway that has accepted a message this recently is expected to take the next, so a prompt does not wait for it.
+pub const GATEWAY_PROVEN: Duration = Duration::from_secs(60);
+
+/// How long a prompt waits for any other gateway's answer. Refusals are quick, and a device turns to the next node after
+/// three seconds.
+pub const PROMPT_DELAY: Duration = Duration::from_secs(1);
 
 /// First pause before a message is given to the gateways again that all of them refused for now. It doubles each time.
 pub const RESEND_PAUSE_MIN: Duration = Duration::from_secs(1);
@@ -114,3 +121,6 @@ pub const NOTIFIED_LOGIN_MARGIN_MS: u64 = 60_000;
 
 /// How many of a user's logins are read from then on: far more than one user completes in that time.
 pub const NOTIFIED_LOGIN_CANDIDATES: usize = 500;
+
+/// How often a queued invitation is tried again: after an hour, and then after pauses that double, for five days in all.
+pub const INVITATION_RETRIES: u8 = 7;

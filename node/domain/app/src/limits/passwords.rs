@@ -9,8 +9,8 @@ pub const HASH_MEMORY_KEPT: Duration = Duration::from_secs(5);
 /// work, enough for an application that opens a pool of connections with one account.
 pub const HASHES_WAITING_PER_USER: usize = 30;
 
-/// Passwords that may wait per hash thread: at 30 to 40 ms each, the last one is answered shortly before its login's
-/// ten seconds have passed.
+/// Passwords that may wait per hash thread: at 30 to 40 ms each, a device that waits for ten seconds still gets the
+/// last answer.
 pub const HASHES_WAITING_PER_THREAD: usize = 240;
 
 /// How many of those may come through one client, so that a flooded gateway leaves room for the others.

@@ -114,3 +114,6 @@ pub const READINESS_REFRESH_WAIT: Duration = Duration::from_millis(100);
 
 /// How long a page waits if there is no report for the current configuration.
 pub const READINESS_WAIT: Duration = Duration::from_secs(10);
+
+/// The fewest users whose deadlines are planned together for a page of the roll-out. Users who are alike share one plan.
+pub const ROLLOUT_BATCH: usize = 1_000;

@@ -6,6 +6,7 @@ use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
 use quorate_core::{Command, NodeId, Sealed, State, Token};
 use quorate_credentials::in_normal_form;
+use quorate_queue::Ticket;
 use quorate_seal::{Aad, Field, KeyRing, SealError};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -16,7 +17,7 @@ use super::{
 use crate::clients::geography::Geography;
 use crate::limits;
 use crate::ports::propose::propose_until_known;
-use crate::users::hash_queue::{HashLane, HashQueue, HashRefused};
+use crate::users::hash_queue::{HashQueue, HashRefused};
 use crate::users::passwords::nt_hash_to_keep;
 
 /// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
@@ -110,13 +111,13 @@ impl Deps {
         &self,
         aad: Aad,
         typed: &[u8],
-        lane: HashLane,
+        ticket: impl Into<Ticket>,
         deadline: Instant,
     ) -> Result<Sealed, HashRefused> {
         let nt_hash = nt_hash_to_keep(&self.state(), typed).filter(|_| aad.field == Field::UserPassword);
         let verifier = self
             .hashes
-            .compute(lane, in_normal_form(typed), self.random(), deadline)
+            .compute(ticket, in_normal_form(typed), self.random(), deadline)
             .await?;
         Ok(self.seal(aad, &verifier.with_nt_hash(nt_hash).encode()).into())
     }

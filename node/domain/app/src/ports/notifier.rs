@@ -49,11 +49,12 @@ pub trait Notifier: Send + Sync + 'static {
         language: &str,
     ) -> Result<Preview, String>;
 
-    /// Sends one message once, through the first of `gateways` that serves its recipient and accepts it. If a gateway
-    /// may have accepted it, no other gateway is tried. Returns by the deadline.
+    /// Sends one message once, through the first of `gateways` that is `allowed`, serves its recipient and accepts it. If
+    /// a gateway may have accepted it, no other gateway is tried. Returns by the deadline.
     async fn send(
         &self,
         gateways: &[Arc<Gateway>],
+        allowed: &[GatewayId],
         wording: &CustomTemplates,
         message: &Message,
         deadline: Instant,
@@ -111,6 +112,8 @@ pub struct ReadGateway {
     pub kept: Zeroizing<Vec<u8>>,
     /// How many messages at a time the provider is known to take.
     pub at_once: Option<u16>,
+    /// The same in 24 hours.
+    pub daily_limit: Option<u32>,
     /// The level whose members can read them, if it is above the first.
     pub level: Option<Level>,
     /// Secrets that were left out and taken from the stored settings, although their destination has changed.
@@ -283,6 +286,8 @@ pub struct Delivery {
     pub attempts: u8,
     /// How long until a gateway may accept the message after all, if it certainly was not sent.
     pub retry_after: Option<Duration>,
+    /// Whether it has failed only because of its recipient, so that other messages may well succeed.
+    pub is_recipient_refused: bool,
 }
 
 /// The status of a gateway, as seen by one node since it started.
@@ -336,11 +341,19 @@ impl Notifier for NoGateways {
         Err("this node sends no messages".to_owned())
     }
 
-    async fn send(&self, _: &[Arc<Gateway>], _: &CustomTemplates, _: &Message, _: Instant) -> Delivery {
+    async fn send(
+        &self,
+        _: &[Arc<Gateway>],
+        _: &[GatewayId],
+        _: &CustomTemplates,
+        _: &Message,
+        _: Instant,
+    ) -> Delivery {
         Delivery {
             report: Report::Failed,
             attempts: 0,
             retry_after: None,
+            is_recipient_refused: false,
         }
     }
 

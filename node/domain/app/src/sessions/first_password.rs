@@ -5,12 +5,12 @@ use std::net::IpAddr;
 use quorate_core::command::{ChangeOwnPassword, OwnPassword};
 use quorate_core::{Command, Fingerprint};
 use quorate_credentials::broken_rules;
+use quorate_queue::{Lane, Source};
 use tokio::time::Instant;
 
 use super::reset::ResetPasswordError;
 use super::{SessionRefused, Sessions, Welcome};
 use crate::limits;
-use crate::users::hash_queue::{HashLane, HashSource};
 use crate::users::passwords::{sentences, verifier_aad};
 
 impl Sessions {
@@ -31,10 +31,10 @@ impl Sessions {
         if !broken.is_empty() {
             return Err(ResetPasswordError::Unfit(sentences(&broken)));
         }
-        let lane = HashLane {
-            source: HashSource::user_at(source),
+        let lane = Lane {
+            source: Source::Address(quorate_core::site_of(source)),
             user: user.id.0,
-            ..HashLane::ADMINISTRATION
+            ..Lane::ADMINISTRATION
         };
         let (aad, deadline) = (verifier_aad(user.id), Instant::now() + limits::ADMINISTRATION_DEADLINE);
         let password = deps.seal_password(aad, password.as_bytes(), lane, deadline).await?;

@@ -211,6 +211,7 @@ impl Notifier for TestNotifier {
                 .map_or_else(|| Channel::iter().collect(), <[Channel]>::to_vec),
             kept: Zeroizing::new(asked.settings.to_vec()),
             at_once: None,
+            daily_limit: None,
             level: None,
             redirected: Vec::new(),
         })
@@ -268,20 +269,31 @@ impl Notifier for TestNotifier {
         })
     }
 
-    async fn send(&self, _: &[Arc<Gateway>], _: &CustomTemplates, message: &Message, _deadline: Instant) -> Delivery {
+    async fn send(
+        &self,
+        _: &[Arc<Gateway>],
+        allowed: &[GatewayId],
+        _: &CustomTemplates,
+        message: &Message,
+        _deadline: Instant,
+    ) -> Delivery {
         self.sent.lock().push(message.clone());
         let less = |left: usize| left.checked_sub(1);
         let is_postponed = self
             .postponed
             .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less)
             .is_ok();
-        let report = match is_postponed || self.fails.load(Ordering::Relaxed) {
+        let is_recipient_refused = message.address.starts_with("unknown");
+        let report = match is_postponed || is_recipient_refused || self.fails.load(Ordering::Relaxed) {
             true => Report::Failed,
-            false => Report::Sent { gateway: None },
+            false => Report::Sent {
+                gateway: allowed.first().copied(),
+            },
         };
         Delivery {
             report,
             attempts: 1,
+            is_recipient_refused,
             retry_after: is_postponed.then_some(Duration::from_secs(2)),
         }
     }

@@ -12,12 +12,12 @@ use quorate_chap::NtHash;
 use quorate_core::command::{NotePasswordChange, RecentPassword};
 use quorate_core::{Command, Directory, Level, Outcome, User, UserId};
 use quorate_credentials::in_normal_form;
+use quorate_queue::Lane;
 use quorate_seal::{Field, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::ports::{ChosenBy, Deps, NotChanged, aad};
-use crate::users::hash_queue::HashLane;
 
 /// Sets passwords in directories. The caller orders the change in the log first, and concludes it afterwards.
 #[derive(Clone)]
@@ -68,9 +68,9 @@ impl DirectoryPasswords {
     }
 
     async fn hash(&self, user: UserId, new: &str, deadline: Instant) -> Result<PasswordVerifier, NotChanged> {
-        let lane = HashLane {
+        let lane = Lane {
             user: user.0,
-            ..HashLane::ADMINISTRATION
+            ..Lane::ADMINISTRATION
         };
         let (password, salt) = (in_normal_form(new.as_bytes()), self.0.random());
         let hashed = self.0.hashes.compute(lane, password, salt, deadline).await;

@@ -145,6 +145,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::RaiseLevel(raise) => raise.decide(state),
         Command::TurnBackTime(turn) => Ok(turn.decide(state, stamp)),
         Command::NoteRunningTime(note) => Ok(note.decide(state)),
+        Command::CountMessage(count) => count.decide(state),
         Command::HoldTurn(hold) => hold.decide(state, now_ms),
         Command::FoldGroups(fold) => Ok(fold.decide(state)),
         Command::GrantAccess(grant) => grant.decide(state, now_ms),

@@ -95,6 +95,9 @@ pub struct CodeAsked {
     /// Whether the code for `sent_to` was sent in advance, after the previous login.
     #[cbor(n(23), skip_if = "crate::values::codec::is_false")]
     pub is_advance: bool,
+    /// Whether no message gateway has taken the code for `sent_to`.
+    #[cbor(n(40), skip_if = "crate::values::codec::is_false")]
+    pub is_undeliverable: bool,
     /// Whether only digits can be right, except for recovery codes.
     #[cbor(n(24), skip_if = "crate::values::codec::is_false")]
     pub is_numeric: bool,

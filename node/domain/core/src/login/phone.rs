@@ -42,6 +42,7 @@ impl ShowNumber {
             return asked.attempt.fail(unanswered(&asked.token));
         };
         let sent = match asked.token.kind.channel() {
+            Some(_) if asked.is_undeliverable => Sent::Undeliverable(&asked.token),
             Some(_) => Sent::Link(&asked.token, self.question, number),
             None => Sent::Question(number),
         };

@@ -176,6 +176,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
             is_numeric: !has_kind(attempt, asked, proofs, CodeKind::Yubikey),
             takes_recovery_code: has_kind(attempt, asked, proofs, CodeKind::Recovery),
             sent_to,
+            is_undeliverable: matches!(sent, Sent::Undeliverable(_)),
             is_advance: matches!(sent, Sent::Advance(_)),
             link: match sent {
                 Sent::Link(_, question, _) => Some(question),

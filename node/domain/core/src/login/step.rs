@@ -313,7 +313,7 @@ pub struct SendCode {
     /// Whether the user asked for the code, rather than getting it by default.
     chosen: bool,
     /// Whether the challenge says that no code can be sent.
-    lacks_gateway: bool,
+    pub(super) is_undeliverable: bool,
 }
 
 /// A code that the shell has generated, and what it knows about the address.
@@ -341,15 +341,25 @@ impl SendCode {
             factor,
             token,
             chosen,
-            lacks_gateway: false,
+            is_undeliverable: false,
         }
     }
 
-    /// Has the challenge say so if no message gateway serves the user. Only someone who knows the password learns that.
+    /// Has the challenge say so if no message gateway serves the user.
     pub fn check_gateways(&mut self, state: &State) {
         let recipient = self.attempt.user().zip(self.token.kind.channel());
-        self.lacks_gateway = self.attempt.has_proven_password(&self.proofs)
-            && recipient.is_some_and(|(user, channel)| state.gateways_for(user, channel).next().is_none());
+        self.is_undeliverable =
+            recipient.is_some_and(|(user, channel)| state.gateways_for(user, channel).next().is_none());
+    }
+
+    /// The same if the message gateways do not take the message.
+    pub fn note_undeliverable(&mut self) {
+        self.is_undeliverable = true;
+    }
+
+    /// Whether a challenge follows, which says what was sent.
+    pub fn has_prompt(&self) -> bool {
+        self.attempt.plan.has_prompts
     }
 
     /// Whether the token is asked a question: a phone, or an email address by a link.
@@ -409,7 +419,7 @@ impl SendCode {
         let Some(user) = self.attempt.user().filter(|_| self.attempt.plan.has_prompts) else {
             return self.attempt.fail(Failure::CodeSent);
         };
-        let sent = match self.lacks_gateway {
+        let sent = match self.is_undeliverable {
             true => Sent::Undeliverable(&self.token),
             false => Sent::Code(&self.token),
         };

@@ -149,6 +149,8 @@ pub enum LevelRule {
     DeltaLists,
     /// Replicas get fewer heartbeats and probes.
     PacedReplicas,
+    /// Message gateways can have a daily limit, and invitations beyond it are queued.
+    DailyLimits,
 }
 
 impl LevelRule {
@@ -189,6 +191,7 @@ impl LevelRule {
             Self::BoundNames => Level::FIFTH,
             Self::DeltaLists => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
+            Self::DailyLimits => Level::SIXTH,
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The NAS behind an EAP login that waits for a phone. Its retransmissions count, whichever node receives them.
+//! The NAS behind an EAP login that waits. Its retransmissions count, whichever node receives them.
 
 use std::time::Duration;
 
@@ -45,6 +45,10 @@ impl WaitingNas for Copies {
     fn longest_gap(&self) -> Duration {
         let times = self.0.lock();
         times.longest_gap.max(times.latest.elapsed())
+    }
+
+    fn last_copy(&self) -> Option<Instant> {
+        Some(self.0.lock().latest)
     }
 
     fn hold_until(&self, until: Instant) {

@@ -28,6 +28,8 @@ pub(super) struct Dialogue {
     pub conversation: Conversation,
     pub origin: Arc<Origin>,
     pub copies: Arc<Copies>,
+    /// Whether it has had a turn on the threads for TLS.
+    pub has_begun_handshake: bool,
     /// The length of the first packet, parts of which the origin keeps.
     origin_bytes: usize,
     /// The State of the next packet.
@@ -50,6 +52,7 @@ impl Dialogue {
             conversation,
             origin,
             copies: Arc::new(Copies::new(first.received)),
+            has_begun_handshake: false,
             origin_bytes: first.packet.len(),
             next: state,
             fingerprint: Fingerprint([0; 16]),

@@ -2,43 +2,46 @@
 //! that serve other logins therefore never wait for a signature, and keep at least half of the processor time.
 
 use std::num::NonZeroUsize;
-use std::sync::Arc;
 use std::thread::available_parallelism;
+use std::time::Duration;
 
-use quorate_core::ClientId;
-use tokio::sync::Semaphore;
+use quorate_core::Client;
+use quorate_queue::{Bounds, Gate, Ticket};
 use tokio::task::spawn_blocking;
+use tokio::time::Instant;
 
-use super::lanes::Lanes;
-use crate::limits::EAP_HANDSHAKES_PER_CLIENT;
+use crate::limits::{EAP_HANDSHAKES, EAP_HANDSHAKES_PER_CLIENT};
 
-pub(super) struct Handshakes {
-    threads: Semaphore,
-    /// Only the first handshakes of each client wait for a thread, so that clients take turns.
-    lanes: Lanes<ClientId>,
-}
+pub(super) struct Handshakes(Gate);
 
 impl Handshakes {
     pub(super) fn new() -> Self {
         let cores = available_parallelism().map_or(1, NonZeroUsize::get);
-        Self {
-            threads: Semaphore::new(cores),
-            lanes: Lanes::new(cores),
-        }
+        let bounds = Bounds {
+            per_client: EAP_HANDSHAKES_PER_CLIENT,
+            ..Bounds::total(EAP_HANDSHAKES)
+        };
+        Self(Gate::new(cores..=cores, bounds))
     }
 
-    /// `None` if too many handshakes of this client are waiting.
+    pub(super) fn is_crowded(&self, client: &Client) -> bool {
+        let timeout = Duration::from_millis(client.retry_timeout_ms.into());
+        self.0.is_crowded(client.id.0, timeout)
+    }
+
+    /// `None` if the work has had no turn by the deadline.
     pub(super) async fn run<T: Send + 'static>(
         &self,
-        client: ClientId,
+        ticket: Ticket,
+        deadline: Instant,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Option<T> {
-        let lane = self.lanes.of(client);
-        if Arc::strong_count(&lane) > EAP_HANDSHAKES_PER_CLIENT {
-            return None;
-        }
-        let _turn = lane.acquire().await.ok()?;
-        let _thread = self.threads.acquire().await.ok()?;
+        let turn = self.0.enter_as(ticket, deadline).await.ok()?;
+        // The turn ends on that thread, so that the next one need not wait for this task.
+        let work = move || {
+            let _turn = turn;
+            work()
+        };
         spawn_blocking(work).await.ok()
     }
 }

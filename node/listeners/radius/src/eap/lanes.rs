@@ -1,4 +1,4 @@
-//! Separate queues for each client or node, so that a busy or dead one delays no other.
+//! Separate queues for each node, so that a busy or dead one delays no other.
 
 use std::collections::HashMap;
 use std::hash::Hash;

@@ -113,6 +113,11 @@ impl Eap {
         client.radius().methods.iter().any(|method| method.is_eap())
     }
 
+    /// Whether a new conversation of this client would come too late to its handshake.
+    pub(crate) fn is_crowded(&self, client: &Client) -> bool {
+        self.handshakes.is_crowded(client)
+    }
+
     /// Processes one packet from a NAS, and sends the reply if there is one.
     pub(crate) async fn serve<L: Logins>(
         self: Arc<Self>,

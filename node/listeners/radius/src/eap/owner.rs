@@ -6,6 +6,7 @@ use std::sync::{Arc, Weak};
 use quorate_app::{AccessRequest, Answer, Decision, jobs, user_field};
 use quorate_core::{Failure, Fingerprint};
 use quorate_eap::{Conversation, Login, SessionLookup, Settings, StoredSession, TlsSettings};
+use quorate_queue::{Precedence, Ticket};
 use tokio::sync::{Mutex, OwnedMutexGuard};
 use tokio::time::Instant;
 
@@ -18,7 +19,7 @@ use super::{Eap, EapRequest, Outcome, replies};
 use crate::Logins;
 use crate::drops::DropReason;
 use crate::judge::in_time;
-use crate::limits::EAP_SWEEP;
+use crate::limits::{EAP_SWEEP, REPLY_WITHIN};
 
 /// A conversation in the table. Its dialogue is locked for as long as a packet is being processed.
 #[derive(Clone)]
@@ -85,8 +86,9 @@ impl Eap {
         } else if dialogue.conversation.is_handshake(&request.parsed.eap) {
             let tls = self.tls_settings(&dialogue.origin);
             dialogue.conversation.set_tls(tls);
-            let request = Arc::clone(request);
-            let handshake = self.handshakes.run(request.client.id, move || {
+            let (ticket, request) = (self.handshake_ticket(&dialogue, request), Arc::clone(request));
+            let handshake = self.handshakes.run(ticket, request.received + REPLY_WITHIN, move || {
+                dialogue.has_begun_handshake = true;
                 dialogue.receive(&request);
                 dialogue
             });
@@ -100,6 +102,17 @@ impl Eap {
         }
         self.store(&dialogue);
         dialogue.reply(request, &self.left_out)
+    }
+
+    fn handshake_ticket(&self, dialogue: &Dialogue, request: &EapRequest) -> Ticket {
+        let (sender, parsed) = ((&*request.client, request.source), &request.parsed);
+        let user = (&parsed.user_name[..], parsed.calling_station_id.as_deref());
+        let authenticator = &self.deps.logins.authenticator;
+        let mut ticket = authenticator.ticket_of(sender, user, request.received, Some(dialogue.copies.clone()));
+        if dialogue.has_begun_handshake {
+            ticket.precedence = Precedence::Continued;
+        }
+        ticket
     }
 
     /// Evaluates and counts a login.

@@ -12,6 +12,7 @@ use quorate_app::{Authenticator, Directories, ProxyRoute, Replica, received_text
 use quorate_core::audit::{RelayedEntry, RelayedKind};
 use quorate_core::gate::{Basis, admit};
 use quorate_core::{Client, Level, Reason, Verdict, plan::LoginContext};
+use quorate_queue::{Precedence, Ticket, on_behalf_of};
 use quorate_radius::{AccessRequest, AttributeType, Code, Packet, Protocol, Reply};
 use quorate_upstream::{SendError, UpstreamClient};
 use tokio::sync::OwnedSemaphorePermit;
@@ -20,6 +21,7 @@ use tokio::time::Instant;
 use crate::accounting::name_without_code;
 use crate::clients::Sender;
 use crate::drops::{DropReason, Line};
+use crate::held::Held;
 use crate::intake::{Intake, attributes};
 use crate::judge::{AccessAccept, InFlight, Pending, ReturnPath};
 use crate::limits::PROXY_WITHIN;
@@ -120,13 +122,14 @@ impl Proxied {
         if let Some(why) = intake.logins.hindrance_at(back.sender.client.id) {
             return intake.discard_with(DropReason::NotServing, &back.peer, &why);
         }
-        if self.may_be_local(&request).await {
+        let ticket = self.ticket(&request, &back, &pending);
+        if on_behalf_of(ticket.clone(), self.may_be_local(&request)).await {
             drop((pending, in_flight));
             back.sender.keeps_local = true;
             return intake.access(&packet, back.sender, back.peer, &back.sink);
         }
         let reply = match &self.route {
-            Some(route) => self.reply(route, &intake, &packet, &request, &back).await,
+            Some(route) => on_behalf_of(ticket, self.reply(route, &intake, &packet, &request, &back)).await,
             None => Ok(self.reject_loop(&intake, &request, &back.sender)),
         };
         let reply = match reply {
@@ -144,6 +147,21 @@ impl Proxied {
         pending.answer = Some(Arc::clone(&datagram));
         drop(pending);
         intake.send(&datagram, reply.code(), &back.peer, &*back.sink);
+    }
+
+    fn ticket<L: Logins>(&self, request: &AccessRequest, back: &ReturnPath, pending: &Pending<L>) -> Ticket {
+        let sender = (&*back.sender.client, back.peer.address().ip());
+        let user = (&request.user_name[..], request.calling_station_id.as_deref());
+        let nas = Arc::new(Held::new(Arc::clone(&pending.intake), pending.key));
+        let mut ticket = self
+            .proxy
+            .authenticator
+            .ticket_of(sender, user, Instant::now(), Some(nas));
+        // The NAS returns a State only after the upstream has answered an earlier packet.
+        if translate::conversation(request).is_some() {
+            ticket.precedence = Precedence::Continued;
+        }
+        ticket
     }
 
     /// A NAS keeps the name until the next EAP identity, so the directories are not asked for the packets in between.

@@ -58,7 +58,7 @@ impl RadSec {
     ) {
         let listener = self.bind(address).await;
         tracing::info!(%address, "serving RadSec");
-        let places = Places::new(RADSEC_CONNECTIONS, RADSEC_CONNECTIONS_PER_ADDRESS);
+        let places = Places::new("RadSec", RADSEC_CONNECTIONS, RADSEC_CONNECTIONS_PER_ADDRESS, 0);
         loop {
             let (stream, peer) = match listener.accept().await {
                 Ok((stream, from)) => (stream, Peer::connected(from)),

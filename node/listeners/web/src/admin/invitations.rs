@@ -1,7 +1,7 @@
 //! Invitations and reminders.
 
 use quorate_api::{EnrolmentLink, Invitation, Invite, Invited, Nothing, Page, PageQuery, SendEnrolmentLink};
-use quorate_app::lists::{FactorState, UserFilter, UserOrder, Window, open_invitation};
+use quorate_app::lists::{FactorState, UserFilter, open_invitation};
 use quorate_app::{InvitationRound, RowOutcome};
 use quorate_core::{State, User, UserId, plan};
 use quorate_message::msg;
@@ -19,18 +19,10 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Invitation>> {
         ignores_passkeys: true,
         ..UserFilter::default()
     };
-    let window = Window {
-        order: UserOrder::Name,
-        descending: false,
-        page: 0,
-        rows_per_page: usize::MAX,
-    };
-    let listings = &call.site.administrator.listings;
-    let mut listed = listings.list_people(call.actor, filter, window).await?;
-    listed.rows.retain(|user| Some(user.id) > after);
-    listed.rows.sort_unstable_by_key(|user| user.id);
-    let page = paging::cut(listed.rows.iter(), &query, |user| user.id.to_string())?;
-    Ok(Reply::plain(page.map(|user| shape(&listed.state, user, listed.now_ms))))
+    let (state, now_ms) = (call.site.administrator.state(), call.site.clock.now_ms());
+    let users = filter.matches_after(&state, now_ms, after);
+    let page = paging::cut(users, &query, |user| user.id.to_string())?;
+    Ok(Reply::plain(page.map(|user| shape(&state, user, now_ms))))
 }
 
 pub(crate) async fn invite(call: Call<Invite>) -> Answer<Page<Invited>> {
@@ -92,19 +84,22 @@ fn cursor(after: Option<&str>) -> Result<Option<UserId>, Failure> {
 
 fn shape(state: &State, user: &User, now_ms: u64) -> Invitation {
     let code = open_invitation(state, user, now_ms);
+    let sent = code.filter(|code| !state.is_unsent_invitation(code));
     Invitation {
         user: user.name.to_string(),
         user_id: user.id.to_string(),
         groups: plan::groups_of(user).map(str::to_owned).collect(),
-        mailed_to: code.map(|code| code.hint.to_string()).unwrap_or_default(),
+        mailed_to: sent.map(|code| code.hint.to_string()).unwrap_or_default(),
         valid: FactorState::ignoring_passkeys(state, user, now_ms) == FactorState::Invited,
-        expires_ms: code.and_then(|code| code.expires_ms),
+        queued: code.is_some_and(|code| state.is_queued_invitation(code)),
+        expires_ms: sent.and_then(|code| code.expires_ms),
     }
 }
 
 pub(super) fn label(fate: RowOutcome) -> &'static str {
     match fate {
         RowOutcome::Mailed => "mailed",
+        RowOutcome::Queued => "queued",
         RowOutcome::MailUnconfirmed => "mail_unconfirmed",
         RowOutcome::NoAddress => "no_address",
         RowOutcome::AddressWaiting => "address_waiting",

@@ -1,6 +1,6 @@
 //! The progress of roll-outs. Their dates are settings of applications and users.
 
-use quorate_api::{Nothing, Page, PageQuery, RolloutGroup, RolloutProgress, RolloutQuery, RolloutUser};
+use quorate_api::{EmailQueue, Nothing, Page, PageQuery, RolloutGroup, RolloutProgress, RolloutQuery, RolloutUser};
 use quorate_app::{MissingFilter, RowOutcome};
 use quorate_core::UserId;
 
@@ -18,7 +18,16 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<RolloutProgress> {
         enrolled: cohort.enrolled as u64,
         missing: cohort.missing as u64,
     }));
-    Ok(Reply::plain(RolloutProgress { groups }))
+    let emails = administrator
+        .bulk
+        .email_queue(call.actor)
+        .await?
+        .map(|queue| EmailQueue {
+            waiting: queue.waiting as u64,
+            ends_ms: queue.ends_ms,
+            too_late: queue.too_late as u64,
+        });
+    Ok(Reply::plain(RolloutProgress { groups, emails }))
 }
 
 pub(crate) async fn list_users(call: Call<Nothing>) -> Answer<Page<RolloutUser>> {
@@ -29,9 +38,12 @@ pub(crate) async fn list_users(call: Call<Nothing>) -> Answer<Page<RolloutUser>>
     };
     let after = paging::after_id::<UserId>(query.after.as_deref())?;
     let administrator = &call.site.administrator;
-    let mut missing = administrator.bulk.rollout(call.actor).await?.missing;
-    missing.retain(|it| Some(it.user) > after && filter.matches(it));
-    missing.sort_unstable_by_key(|it| it.user);
+    // One more than the page has shows whether another follows.
+    let count = paging::limit(query.limit, "limit")? + 1;
+    let missing = administrator
+        .bulk
+        .missing_users(call.actor, filter, after, count)
+        .await?;
     let state = administrator.state();
     let users = missing.iter().filter_map(|it| {
         let user = state.user(it.user)?;

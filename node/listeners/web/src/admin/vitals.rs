@@ -5,8 +5,8 @@ use std::collections::HashMap;
 
 use data_encoding::HEXLOWER;
 use quorate_api::{
-    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, Nothing,
-    RecentFailure, Tolerance, Vitals,
+    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, FullListener, NodeTolerance, NodeVitals,
+    Nothing, RecentFailure, Tolerance, Vitals,
 };
 use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
 use quorate_app::nodes::{Health, NodeAction, Outlook, Resilience, Service, Shortfall, Surveyed};
@@ -101,6 +101,11 @@ fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
         name: job.name,
         last_success_ms: job.last_success_ms,
     });
+    let full_listeners = report.full_listeners.iter().flatten().map(|it| FullListener {
+        listener: it.listener.clone(),
+        closed: it.closed,
+        refused: it.refused,
+    });
     // Their texts may name users.
     let alerts = report.alerts.firing.iter().map(|it| ActiveAlert {
         rule: it.rule.clone(),
@@ -123,6 +128,7 @@ fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
         certificates: certificates.collect(),
         jobs: jobs.collect(),
         drops: drops.collect(),
+        full_listeners: full_listeners.collect(),
         audit_head: surveyed.head.map(|head| HEXLOWER.encode(&head)),
         failing_servers: report.impaired.iter().flatten().flat_map(failing_servers).collect(),
         alerts: alerts.collect(),

@@ -89,7 +89,11 @@ fn challenge(state: &[u8], prompt: &str, asks: ChallengeKind) -> Result<Challeng
             has_pin: code.has_pin,
             waits: code.number.is_some(),
             number: code.number.map(String::from),
-            sent_to: code.sent_to.map(String::from),
+            sent_to: if code.is_undeliverable {
+                None
+            } else {
+                code.sent_to.map(String::from)
+            },
             choices: code
                 .choices
                 .iter()

@@ -4,8 +4,10 @@ use std::convert::Infallible;
 use std::sync::Arc;
 
 use axum::Router;
+use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, header::STRICT_TRANSPORT_SECURITY};
+use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::{Service, service_fn};
@@ -32,11 +34,12 @@ pub(super) async fn serve<T>(
     let service = service_fn(|mut request| {
         let router = route(&mut request, peer, caller.as_ref(), entrance);
         let (response, strict_transport) = (TowerToHyperService::new(router).call(request), strict_transport.clone());
+        let in_progress = RequestInProgress(caller.clone());
         async move {
             let mut response = response.await?;
             let header = strict_transport.map(|value| (STRICT_TRANSPORT_SECURITY, value));
             response.headers_mut().extend(header);
-            Ok::<_, Infallible>(response)
+            Ok::<_, Infallible>(response.map(|body| in_progress.until_end_of(body)))
         }
     });
     let connection = http1::Builder::new()
@@ -62,6 +65,27 @@ pub(super) async fn serve<T>(
     if let Err(error) = ended {
         // A client that disconnects or sends invalid data is not worth an operator's attention.
         tracing::debug!(%peer, %error, "connection ended");
+    }
+}
+
+/// Tells the connection's place when it is dropped.
+struct RequestInProgress(Option<Arc<Caller>>);
+
+impl RequestInProgress {
+    /// The same body, which keeps this alive. Unlike other adapters, `map_err` also keeps the body's length.
+    fn until_end_of(self, body: Body) -> Body {
+        Body::new(body.map_err(move |error| {
+            let _kept = &self;
+            error
+        }))
+    }
+}
+
+impl Drop for RequestInProgress {
+    fn drop(&mut self) {
+        if let Some(caller) = &self.0 {
+            caller.ends_request();
+        }
     }
 }
 

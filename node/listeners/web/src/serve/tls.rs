@@ -56,9 +56,17 @@ pub async fn bind_tls(address: SocketAddr) -> Result<TcpListener, ListenError> {
 
 pub(super) async fn serve(entrance: Arc<Entrance>, listener: TcpListener, config: Arc<ServerConfig>, mut stop: Stop) {
     let acceptor = TlsAcceptor::from(config);
-    let places = Places::new(limits::CONNECTIONS, limits::CONNECTIONS_PER_ADDRESS);
+    let new_places = || {
+        Places::new(
+            "HTTPS",
+            limits::CONNECTIONS,
+            limits::CONNECTIONS_PER_ADDRESS,
+            limits::SPARE_CONNECTIONS,
+        )
+    };
+    let places = new_places();
     // A balancer's connections wait here until their PROXY header says whose they are.
-    let unidentified = Places::new(limits::CONNECTIONS, limits::CONNECTIONS_PER_ADDRESS);
+    let unidentified = new_places();
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {

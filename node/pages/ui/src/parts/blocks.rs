@@ -1,5 +1,7 @@
 //! Parts that take a block of their own: notices, cards, tables, facts, secrets.
 
+use std::sync::Arc;
+
 use zeroize::Zeroizing;
 
 use super::breakable::Pieces;
@@ -77,20 +79,32 @@ impl Card {
 }
 
 /// A table. On a narrow screen, each row becomes a block.
-#[derive(Template)]
+#[derive(Clone, Template)]
 #[template(path = "parts/table.html")]
 pub struct Table {
     pub(super) columns: Vec<Text>,
-    pub(super) rows: Vec<Vec<Html>>,
+    pub(super) len: usize,
+    pub(super) row: Arc<dyn Fn(usize) -> Option<Vec<Html>> + Send + Sync>,
     pub(super) omission: Option<Text>,
     empty: Text,
 }
 
 impl Table {
     pub fn new(columns: impl Into<Vec<Text>>, rows: impl IntoIterator<Item: Into<Vec<Html>>>) -> Self {
+        let rows: Vec<Vec<Html>> = rows.into_iter().map(Into::into).collect();
+        Self::of(columns, rows, |row| Some(row.clone()))
+    }
+
+    /// A table whose rows are made while it is written, for a list that can be as long as the site has users.
+    pub fn of<T: Send + Sync + 'static, R: Into<Vec<Html>>>(
+        columns: impl Into<Vec<Text>>,
+        items: Vec<T>,
+        row: impl Fn(&T) -> Option<R> + Send + Sync + 'static,
+    ) -> Self {
         Self {
             columns: columns.into(),
-            rows: rows.into_iter().map(Into::into).collect(),
+            len: items.len(),
+            row: Arc::new(move |place| row(items.get(place)?).map(Into::into)),
             omission: None,
             empty: t("No entries yet."),
         }

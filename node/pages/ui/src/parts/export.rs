@@ -26,6 +26,8 @@ pub(crate) struct Exports {
     seen: RefCell<Vec<String>>,
     /// The file that the query asks for, once its table has been written.
     file: RefCell<Option<Response>>,
+    /// Whether the page is written only to find that table.
+    is_search: bool,
 }
 
 impl Exports {
@@ -36,13 +38,20 @@ impl Exports {
             query: browser.query.clone(),
             seen: RefCell::default(),
             file: RefCell::default(),
+            is_search: false,
         })
     }
 
     /// The table among these parts that the browser asks for.
     pub(crate) fn find(browser: &Browser, parts: &[Html]) -> Option<Response> {
+        if !browser.is_export() {
+            return None;
+        }
         let context = Context {
-            exports: Some(Self::of(browser).filter(|_| browser.is_export())?),
+            exports: Some(Self {
+                is_search: true,
+                ..Self::of(browser)?
+            }),
             ..Context::for_text(browser.reader.clone())
         };
         context.write(&Html::all(parts.iter().cloned())).ok()?;
@@ -78,11 +87,18 @@ impl Browser {
 
 impl Table {
     /// The text of the table as a file.
-    pub fn download(&self, name: &str, reader: &Reader) -> askama::Result<Response> {
-        Ok(csv::download(name, self.csv(reader)?))
+    pub fn download(&self, name: &str, reader: &Reader) -> Response {
+        let (table, reader) = (self.clone(), reader.clone());
+        csv::in_pieces(name, async move |to| {
+            for start in (0..table.len.max(1)).step_by(csv::PIECE_ROWS) {
+                to.send(table.csv(start, &reader).map_err(Refused::internal)?).await?;
+            }
+            Ok(())
+        })
     }
 
-    fn csv(&self, reader: &Reader) -> askama::Result<String> {
+    /// The piece of the file that starts with this row.
+    fn csv(&self, start: usize, reader: &Reader) -> askama::Result<String> {
         // A file is read later, so it has dates in place of "2 days ago".
         let context = Context::for_text(Reader {
             now_ms: u64::MAX,
@@ -90,17 +106,29 @@ impl Table {
         });
         let has_data = |column: &Text| !matches!(column, Text::Own("Actions", _));
         let columns = self.columns.iter().filter(|column| has_data(column));
-        let mut file = csv::begin(columns.clone(), reader);
-        for row in &self.rows {
+        let mut piece = match start {
+            0 => csv::begin(columns.clone(), reader),
+            _ => String::new(),
+        };
+        let end = self.len.min(start + csv::PIECE_ROWS);
+        for row in (start..end).filter_map(&*self.row) {
             let cells = row.iter().zip(&self.columns).filter(|(_, column)| has_data(column));
             let texts = cells.map(|(cell, _)| context.write(cell).map(|html| text_of(&html)));
-            csv::line(&mut file, texts.collect::<askama::Result<Vec<_>>>()?);
+            csv::line(&mut piece, texts.collect::<askama::Result<Vec<_>>>()?);
         }
-        if let Some(note) = &self.omission {
+        if end == self.len
+            && let Some(note) = &self.omission
+        {
             let padding = columns.skip(1).map(|_| "".text());
-            csv::translated_line(&mut file, std::iter::once(note.clone()).chain(padding), reader);
+            csv::translated_line(&mut piece, std::iter::once(note.clone()).chain(padding), reader);
         }
-        Ok(file)
+        Ok(piece)
+    }
+
+    /// None while a page is written only to find the table for a file.
+    pub(super) fn shown_rows(&self, context: Option<&Context>) -> impl Iterator<Item = Vec<Html>> {
+        let is_search = context.is_some_and(|it| it.exports.as_ref().is_some_and(|it| it.is_search));
+        (0..if is_search { 0 } else { self.len }).filter_map(&*self.row)
     }
 
     pub(super) fn export_link(&self) -> ExportLink<'_> {
@@ -120,7 +148,7 @@ impl FastWritable for ExportLink<'_> {
         let key = exports.key_of(self.0);
         if exports.query.get(PARAMETER) == key {
             let name = Some(exports.path.trim_matches('/')).filter(|name| !name.is_empty());
-            let file = self.0.download(name.unwrap_or("home"), &context.reader)?;
+            let file = self.0.download(name.unwrap_or("home"), &context.reader);
             *exports.file.borrow_mut() = Some(file);
         }
         let link = Link::new(t("Export as CSV"), exports.query.with(PARAMETER, key).at(&exports.path));
@@ -174,7 +202,10 @@ mod tests {
     #[test]
     fn a_file_ends_with_the_note_about_omitted_rows() {
         let table = Table::new(["A".text(), "B".text()], [["1".text().html(), "2".text().html()]]);
-        let file = table.omitting(Some("3 more".text())).csv(&Reader::english()).unwrap();
+        let file = table
+            .omitting(Some("3 more".text()))
+            .csv(0, &Reader::english())
+            .unwrap();
         assert!(file.ends_with("\"1\",\"2\"\r\n\"3 more\",\"\"\r\n"), "{file}");
     }
 

@@ -71,6 +71,11 @@ impl Kind for Gateway {
             "{} sent, {} failed, {} unknown, {} rate-limited",
             standing.sent, standing.failed, standing.unknown, standing.rate_limited
         );
+        let used = self.daily_limit.zip(self.sent_in_last_day);
+        let daily_limit = shown_or(
+            used.map(|(limit, sent)| format!("{limit}, of which {sent} are used")),
+            "none",
+        );
         let lines = [
             ("gateway", self.name.clone()),
             ("id", self.id.clone()),
@@ -81,6 +86,7 @@ impl Kind for Gateway {
             ),
             ("priority", self.priority.to_string()),
             ("at a time", shown_or(self.at_once, "any number")),
+            ("daily limit", daily_limit),
             ("state", enabled(self.enabled)),
             ("on this node", here(self)),
             ("messages here", counts),
@@ -184,6 +190,10 @@ pub struct Settings {
     /// Microsoft 365, 4 for Graph, otherwise 0]
     #[arg(long, value_name = "N")]
     at_once: Option<u16>,
+    /// Number of messages that the provider takes in 24 hours; 0 for no limit. Bulk email waits once three quarters are
+    /// used [default: 2000 for Google Workspace, 500 for Gmail, 10000 for Microsoft 365, otherwise 0]
+    #[arg(long, value_name = "N")]
+    daily_limit: Option<u32>,
     #[command(flatten)]
     server: ServerOptions,
 }
@@ -197,6 +207,7 @@ impl Settings {
             domains: given(self.domain).map(filled),
             priority: self.priority,
             at_once: self.at_once,
+            daily_limit: self.daily_limit,
             ..GatewaySettings::default()
         }
     }

@@ -119,10 +119,10 @@ impl BulkActions {
 
     /// Sends the mails at once, and returns the places of those that no gateway has confirmed.
     pub(super) async fn unconfirmed(&self, letters: Vec<(usize, Message)>) -> Vec<usize> {
-        let send = |(place, letter)| (place, tokio::spawn(self.submitter.courier.clone().invite(letter)));
+        let send = |(place, letter)| (place, tokio::spawn(self.submitter.courier.clone().send_bulk(letter)));
         let mut places = Vec::new();
         for (place, sending) in letters.into_iter().map(send).collect::<Vec<_>>() {
-            if !matches!(sending.await, Ok(Report::Sent { .. })) {
+            if !matches!(sending.await.map(|it| it.report), Ok(Report::Sent { .. })) {
                 places.push(place);
             }
         }

@@ -136,13 +136,16 @@ pub enum RowOutcome {
     /// The user's end date has passed.
     #[n(840)]
     Ended,
+    /// The email is sent once a message gateway has room for it.
+    #[n(900)]
+    Queued,
 }
 
 impl RowOutcome {
     /// Whether the row is changed, rather than skipped.
     #[must_use]
     pub fn takes_effect(self) -> bool {
-        matches!(self, RowOutcome::Applied | RowOutcome::Mailed) || self.is_handed_over()
+        matches!(self, RowOutcome::Applied | RowOutcome::Mailed | RowOutcome::Queued) || self.is_handed_over()
     }
 
     /// Whether the administrator gets a registration code to hand over.
@@ -242,6 +245,12 @@ impl BulkJob {
     pub(super) fn overtaken(&self, state: &State, actor: Actor, row: BulkRow, now_ms: u64) -> Option<RowOutcome> {
         let is_unchanged = self.action.revision_of(state, row.id) <= Some(self.revision);
         match self.judge(state, actor, row.id, now_ms) {
+            _ if state
+                .token(self.token_of(row.id))
+                .is_some_and(|it| state.is_queued_invitation(it)) =>
+            {
+                Some(RowOutcome::Queued)
+            }
             RowOutcome::AlreadyInvited | RowOutcome::Mailed if state.token(self.token_of(row.id)).is_some() => {
                 Some(row.fate.repeated())
             }

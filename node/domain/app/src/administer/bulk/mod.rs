@@ -6,12 +6,16 @@
 //!
 //! Caveat: a job is not atomic. If the administrator goes away, the rest is not done.
 
+mod due;
 mod invite;
 mod judge;
 mod link;
 #[cfg(test)]
 mod new_user_tests;
 mod new_users;
+mod queued;
+#[cfg(test)]
+mod queued_tests;
 mod registration;
 mod reminders;
 mod rollout;
@@ -33,6 +37,7 @@ use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
+pub use self::due::EmailQueue;
 pub use self::invite::needs_enrolment_allowed;
 pub use self::judge::{BulkAction, RowOutcome, TokenAction, UserAction};
 pub use self::link::SentLink;
@@ -205,15 +210,21 @@ impl BulkActions {
                 match job.overtaken(&state, actor, row, now_ms) {
                     Some(fate) => row.fate = fate,
                     None => {
-                        let letter = self.letter(&state, job, row, deadlines)?;
-                        let own = self.changes_of(&state, job, row.id, letter.as_ref());
+                        let mut letter = self.letter(&state, job, row, deadlines)?;
+                        let own = match letter.take_if(|it| !self.submitter.courier.has_room_for(it, letters.len())) {
+                            Some(waiting) => {
+                                row.fate = RowOutcome::Queued;
+                                self.queueing(&state, job, UserId(row.id), &waiting)
+                            }
+                            None => self.changes_of(&state, job, row.id, letter.as_ref()),
+                        };
                         changes.extend(own.into_iter().map(|change| (place, change)));
                         letters.extend(letter.map(|letter| (place, letter)));
                     }
                 }
             }
             rows.push(row);
-            if letters.len() == limits::INVITATIONS_AT_ONCE {
+            if letters.len() == limits::INVITATIONS_AT_ONCE || changes.len() >= 2 * limits::BULK_BATCH {
                 break;
             }
         }

@@ -11,11 +11,11 @@ use quorate_analysis::rollout::Deadlines;
 use quorate_core::change::InviteNewUser;
 use quorate_core::{Actor, Change, DirectoryId, Report, State, TokenId, User, UserId, plan};
 
+use super::due::{DueEmail, EmailKind, Rank};
 use super::registration::Registration;
 use super::route::Route;
-use super::schedule::THIS_NODE;
 use super::{BulkActions, RowOutcome, invite};
-use crate::{AdminError, limits};
+use crate::{AdminError, Delivery, Message};
 
 impl BulkActions {
     /// The active new users of a directory who have not been invited yet, oldest first. The outcome is
@@ -37,29 +37,22 @@ impl BulkActions {
         self.listings.scan(actor, find).await
     }
 
-    pub(super) async fn due_invitations(&self) -> Result<Vec<UserId>, AdminError> {
-        let find = |state: &Arc<State>, now_ms| {
-            if !state.directories().any(|it| it.invites_new_users) || !state.has_email_gateway() {
-                return Vec::new();
-            }
-            let due = waiting(state).into_iter().filter(|user| is_due(state, user, now_ms));
-            Vec::from_iter(due.map(|user| user.id).take(limits::REMINDERS_PER_ROUND))
-        };
-        self.listings.scan(THIS_NODE, find).await
-    }
-
-    /// `None` if the invitation is no longer due.
+    /// `None` if the invitation is no longer due, or has no room.
     pub(super) async fn invite_new_user(
         &self,
         user: UserId,
         deadlines: &Deadlines,
-    ) -> Result<Option<Report>, AdminError> {
+    ) -> Result<Option<Delivery>, AdminError> {
         let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
         let Some(user) = state.user(user).filter(|user| is_due(&state, user, now_ms)) else {
             return Ok(None);
         };
         let deadline_ms = deadlines.of(&state, user, now_ms);
-        self.send_automatically(&state, user, deadline_ms, now_ms).await
+        let (changes, email) = self.automatic_invitation(&state, user, deadline_ms, now_ms)?;
+        if !self.submitter.courier.has_room_for(&email, 0) {
+            return Ok(None);
+        }
+        self.record_and_send(changes, email).await
     }
 
     /// Emails an invitation if the policy allows it. The caller has verified the user's password. Returns whether a
@@ -73,26 +66,43 @@ impl BulkActions {
             return false;
         };
         let deadline_ms = plan::deadline_ms(&state, user, now_ms);
-        let sent = self.send_automatically(&state, user, deadline_ms, now_ms).await;
-        if let Err(error) = &sent {
+        // The user is waiting for it, so it is no bulk email.
+        let sent = async {
+            let (changes, email) = self.automatic_invitation(&state, user, deadline_ms, now_ms)?;
+            let is_recorded = self.record(changes).await?;
+            Ok(is_recorded && matches!(self.submitter.courier.clone().invite(email).await, Report::Sent { .. }))
+        };
+        sent.await.unwrap_or_else(|error: AdminError| {
             tracing::warn!(%error, user = %user.name, "a user who signed in could not be invited");
-        }
-        matches!(sent, Ok(Some(Report::Sent { .. })))
+            false
+        })
     }
 
-    async fn send_automatically(
+    fn automatic_invitation(
         &self,
         state: &State,
         user: &User,
         deadline_ms: Option<u64>,
         now_ms: u64,
-    ) -> Result<Option<Report>, AdminError> {
+    ) -> Result<(Vec<Change>, Message), AdminError> {
         let registration = Registration::random(&self.submitter, TokenId(self.submitter.random_id()));
         let email = registration.email(&Route::of(state, user, &[], now_ms), deadline_ms, false)?;
         let code = registration.create(user.id, Some(&email));
-        let changes = vec![Change::InviteNewUser(InviteNewUser { code })];
-        self.record_and_send(changes, email).await
+        Ok((vec![Change::InviteNewUser(InviteNewUser { code })], email))
     }
+}
+
+pub(super) fn due(state: &State, now_ms: u64) -> Vec<DueEmail> {
+    if !state.directories().any(|it| it.invites_new_users) {
+        return Vec::new();
+    }
+    let due = waiting(state).into_iter().filter(|user| is_due(state, user, now_ms));
+    Vec::from_iter(due.map(|user| DueEmail {
+        kind: EmailKind::NewUser,
+        rank: Rank::NewUser,
+        user: user.id,
+        deadline_ms: None,
+    }))
 }
 
 fn waiting(state: &State) -> Vec<&Arc<User>> {

@@ -2,7 +2,7 @@
 
 use quorate_core::change::{CreateToken, DeleteToken};
 use quorate_core::method::{self, TEMPORARY_DIGITS};
-use quorate_core::{Change, Channel, CodeId, Domain, State, TokenId, TokenKind, UserId};
+use quorate_core::{Change, Channel, CodeId, Domain, Sealed, State, TokenId, TokenKind, UserId};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
@@ -94,15 +94,20 @@ impl<'a> Registration<'a> {
         })
     }
 
-    pub(super) fn create(&self, user: UserId, email: Option<&Message>) -> CreateToken {
+    /// The sealed verifier of its code.
+    pub(super) fn secret(&self) -> Sealed {
         let verifier = Zeroizing::new(method::verifiers(self.submitter.random(), [self.code.as_bytes()]));
+        self.submitter.seal(Field::TokenSecret, self.token.0, &verifier)
+    }
+
+    pub(super) fn create(&self, user: UserId, email: Option<&Message>) -> CreateToken {
         let hint = email.map(|email| address::hint(Channel::Email, &email.address));
         CreateToken {
             id: self.token,
             user,
             name: Box::default(),
             kind: TokenKind::Registration,
-            secret: self.submitter.seal(Field::TokenSecret, self.token.0, &verifier),
+            secret: self.secret(),
             verified: true,
             counter: 0,
             expires_ms: Some(self.expires_ms),

@@ -6,40 +6,26 @@
 //!
 //! Caveat: a reminder that fails, or whose node stops before it is sent, still counts.
 
-use std::sync::Arc;
-
 use quorate_analysis::rollout::Deadlines;
 use quorate_core::change::SendReminder;
 use quorate_core::method::{self, SALT_BYTES};
-use quorate_core::{Change, Invitation, Report, Sealed, State, Token, TokenId, Used};
+use quorate_core::{Change, Invitation, Sealed, State, Token, TokenId, Used};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
+use super::due::{DueEmail, EmailKind, Rank};
 use super::registration::Registration;
 use super::route::Route;
-use super::schedule::THIS_NODE;
 use super::{BulkActions, RowOutcome, invite};
 use crate::administer::lists;
 use crate::administer::tokens::spec::REGISTRATION_MS;
-use crate::{AdminError, limits};
+use crate::{AdminError, Delivery};
 
 const DAY_MS: u64 = 86_400_000;
 
 impl BulkActions {
-    pub(super) async fn due_reminders(&self) -> Result<Vec<TokenId>, AdminError> {
-        let find = |state: &Arc<State>, now_ms| {
-            if state.policy().reminders.unwrap_or_default().count == 0 || !state.has_email_gateway() {
-                return Vec::new();
-            }
-            let due = state.tokens_after(None).filter(|token| is_due(state, token, now_ms));
-            let due = due.filter(|token| state.user(token.user).is_some_and(|user| state.can_email(user)));
-            Vec::from_iter(due.map(|token| token.id).take(limits::REMINDERS_PER_ROUND))
-        };
-        self.listings.scan(THIS_NODE, find).await
-    }
-
-    /// `None` if the reminder is no longer due.
-    pub(super) async fn remind(&self, token: TokenId, deadlines: &Deadlines) -> Result<Option<Report>, AdminError> {
+    /// `None` if the reminder is no longer due, or has no room.
+    pub(super) async fn remind(&self, token: TokenId, deadlines: &Deadlines) -> Result<Option<Delivery>, AdminError> {
         let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
         let Some(token) = state.token(token).filter(|token| is_due(&state, token, now_ms)) else {
             return Ok(None);
@@ -48,6 +34,9 @@ impl BulkActions {
         let registration = Registration::random(&self.submitter, token.id);
         let deadline_ms = deadlines.of(&state, &user, now_ms);
         let email = registration.email(&Route::of(&state, &user, &[], now_ms), deadline_ms, true)?;
+        if !self.submitter.courier.has_room_for(&email, 0) {
+            return Ok(None);
+        }
         let change = Change::SendReminder(SendReminder {
             token: token.id,
             expected: token.revision,
@@ -69,6 +58,19 @@ impl BulkActions {
         verifiers.extend(digests);
         Ok(self.submitter.seal(Field::TokenSecret, token.id.0, &verifiers))
     }
+}
+
+pub(super) fn due(state: &State, now_ms: u64) -> Vec<DueEmail> {
+    if state.policy().reminders.unwrap_or_default().count == 0 {
+        return Vec::new();
+    }
+    let due = state.tokens_after(None).filter(|token| is_due(state, token, now_ms));
+    Vec::from_iter(due.map(|token| DueEmail {
+        kind: EmailKind::Reminder(token.id),
+        rank: Rank::Reminder,
+        user: token.user,
+        deadline_ms: None,
+    }))
 }
 
 fn is_due(state: &State, token: &Token, now_ms: u64) -> bool {

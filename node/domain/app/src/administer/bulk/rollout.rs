@@ -13,11 +13,12 @@ use quorate_core::limits::{DAY_MS, EXTENSION_DAYS};
 use quorate_core::{Actor, Change, Command, Permission, Report, State, TokenId, User, UserId};
 use quorate_message::{Message, msg, utc_minute};
 
+use super::due::{DueEmail, EmailKind, Rank};
 use super::registration::Registration;
 use super::route::Route;
 use super::schedule::THIS_NODE;
 use super::{BulkActions, RowOutcome, invite};
-use crate::{AdminError, limits};
+use crate::{AdminError, Delivery, limits};
 
 /// Which of the users who still have to enrol are wanted.
 #[derive(Debug, Clone, Copy, Default)]
@@ -54,6 +55,26 @@ impl BulkActions {
         Ok(found)
     }
 
+    /// Up to `count` of the users who have not enrolled, in the order of their IDs.
+    ///
+    /// # Errors
+    /// The actor may not read users.
+    pub async fn missing_users(
+        &self,
+        actor: Actor,
+        filter: MissingFilter,
+        after: Option<UserId>,
+        count: usize,
+    ) -> Result<Vec<MissingUser<RowOutcome>>, AdminError> {
+        let find = move |state: &Arc<State>, now_ms| {
+            let batch = count.max(limits::ROLLOUT_BATCH);
+            let missing = rollout::missing_after(state, now_ms, (after, batch), |it| invite::way(state, it, now_ms));
+            let missing = missing.map(|it| with_last_warning(state, it));
+            Vec::from_iter(missing.filter(|it| filter.matches(it)).take(count))
+        };
+        self.listings.scan(actor, find).await
+    }
+
     /// The subject and the text of an alert for each application and day on which users will soon be locked out, or
     /// have just been.
     ///
@@ -65,27 +86,8 @@ impl BulkActions {
             .await
     }
 
-    /// The nearest deadlines come first. Retries come last, so that wrong addresses do not hold up the others.
-    pub(super) async fn due_warnings(&self) -> Result<Vec<UserId>, AdminError> {
-        let find = |state: &Arc<State>, now_ms: u64| {
-            if !sends_warnings(state, now_ms) {
-                return Vec::new();
-            }
-            let mut due = progress(state, now_ms).missing;
-            due.retain(|it| {
-                let dated = state.user(it.user).zip(it.deadline.at_ms());
-                it.gets_emails
-                    && matches!(it.reach, RowOutcome::Mailed | RowOutcome::MailUnconfirmed)
-                    && dated.is_some_and(|(user, at_ms)| is_due(user, at_ms, now_ms))
-            });
-            due.sort_by_key(|it| it.reach != RowOutcome::Mailed);
-            Vec::from_iter(due.iter().map(|it| it.user).take(limits::REMINDERS_PER_ROUND))
-        };
-        self.listings.scan(THIS_NODE, find).await
-    }
-
-    /// `None` if the email is no longer due. Earlier links work until they expire.
-    pub(super) async fn warn(&self, id: UserId, deadlines: &Deadlines) -> Result<Option<Report>, AdminError> {
+    /// `None` if the email is no longer due, or has no room. Earlier links work until they expire.
+    pub(super) async fn warn(&self, id: UserId, deadlines: &Deadlines) -> Result<Option<Delivery>, AdminError> {
         let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
         let user = state
             .user(id)
@@ -96,16 +98,19 @@ impl BulkActions {
         let registration = Registration::random(&self.submitter, TokenId(self.submitter.random_id()));
         let is_reminder = user.deadline_notes().warning.is_some_and(|it| it.is_confirmed);
         let email = registration.email(&Route::of(&state, user, &[], now_ms), Some(deadline_ms), is_reminder)?;
+        if !self.submitter.courier.has_room_for(&email, 0) {
+            return Ok(None);
+        }
         if !self.note_deadline(id, DeadlineStep::Warning(deadline_ms)).await? {
             return Ok(None);
         }
         let code = registration.create(id, Some(&email));
         let changes = vec![Change::InviteNewUser(InviteNewUser { code })];
-        let report = self.record_and_send(changes, email).await?;
-        if matches!(report, Some(Report::Sent { .. })) {
+        let delivery = self.record_and_send(changes, email).await?;
+        if delivery.is_some_and(|it| matches!(it.report, Report::Sent { .. })) {
             self.note_deadline(id, DeadlineStep::Warned).await?;
         }
-        Ok(report)
+        Ok(delivery)
     }
 
     /// Lets the emails that staff have sent to these users stand for automatic ones that were not confirmed. A failure
@@ -134,6 +139,39 @@ impl BulkActions {
     }
 }
 
+pub(super) fn due(state: &State, now_ms: u64) -> Vec<DueEmail> {
+    if !sends_warnings(state, now_ms) {
+        return Vec::new();
+    }
+    let warning = |missing: MissingUser<RowOutcome>| {
+        let (user, deadline_ms) = state.user(missing.user).zip(missing.deadline.at_ms())?;
+        if !missing.gets_emails || !is_due(user, deadline_ms, now_ms) {
+            return None;
+        }
+        let knows_date = user
+            .deadline_notes()
+            .warning
+            .is_some_and(|it| it.deadline_ms == deadline_ms);
+        let rank = match missing.reach {
+            RowOutcome::Mailed if knows_date => Rank::Reminder,
+            RowOutcome::Mailed => Rank::FirstNotice,
+            RowOutcome::MailUnconfirmed => Rank::Retry,
+            _ => return None,
+        };
+        Some(DueEmail {
+            kind: EmailKind::Warning,
+            rank,
+            user: user.id,
+            deadline_ms: Some(deadline_ms),
+        })
+    };
+    progress(state, now_ms)
+        .missing
+        .into_iter()
+        .filter_map(warning)
+        .collect()
+}
+
 /// Whether any automatic email about a deadline can be due.
 pub(super) fn sends_warnings(state: &State, now_ms: u64) -> bool {
     let mut rollouts = state.applications().filter_map(|it| it.rollout.as_deref());
@@ -158,12 +196,17 @@ fn has_unconfirmed_warning(state: &State, user: UserId) -> bool {
 
 fn progress(state: &State, now_ms: u64) -> Progress<RowOutcome> {
     let mut found = rollout::progress(state, now_ms, |user| invite::way(state, user, now_ms));
-    for missing in found.missing.iter_mut().filter(|it| it.reach == RowOutcome::Mailed) {
-        if has_unconfirmed_warning(state, missing.user) {
-            missing.reach = RowOutcome::MailUnconfirmed;
-        }
+    for missing in &mut found.missing {
+        *missing = with_last_warning(state, *missing);
     }
     found
+}
+
+fn with_last_warning(state: &State, mut missing: MissingUser<RowOutcome>) -> MissingUser<RowOutcome> {
+    if missing.reach == RowOutcome::Mailed && has_unconfirmed_warning(state, missing.user) {
+        missing.reach = RowOutcome::MailUnconfirmed;
+    }
+    missing
 }
 
 fn alerts(state: &State, now_ms: u64) -> Vec<(String, Message)> {

@@ -38,8 +38,11 @@ impl BulkActions {
                 group: round.group,
                 ..UserFilter::default()
             };
-            let find =
-                move |state: &Arc<State>, now_ms| Vec::from_iter(filter.matches(state, now_ms).map(|user| user.id));
+            // One more than a round takes shows whether another follows.
+            let find = move |state: &Arc<State>, now_ms| {
+                let matches = filter.matches_after(state, now_ms, round.after);
+                Vec::from_iter(matches.map(|user| user.id).take(limits::BULK_BATCH + 1))
+            };
             users = self.listings.scan(actor, find).await?;
         }
         users.retain(|user| Some(*user) > round.after);

@@ -1,25 +1,19 @@
-//! The emails that the leader sends by itself: invitations of new users, warnings of enrolment deadlines, then
-//! reminders. They share one rate limit.
+//! The leader sends the emails that are [due](super::due), at one rate and within the daily limits of the gateways.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_analysis::rollout::Deadlines;
-use quorate_core::{Actor, Change, Report, Revision, TokenId, UserId};
+use quorate_core::{Actor, Change, Report, Revision, State};
+use quorate_message::msg;
 use tokio::time::Instant;
 
+use super::due::{self, DueEmail, EmailKind, Rank};
 use super::{BulkActions, rollout};
 use crate::cluster::jobs;
-use crate::{AdminError, Message, limits};
+use crate::{AdminError, Delivery, Message, limits};
 
 pub(super) const THIS_NODE: Actor = Actor::Root { uid: 0 };
-
-/// An email that is due.
-#[derive(Debug, Clone, Copy)]
-enum Due {
-    Invitation(UserId),
-    Warning(UserId),
-    Reminder(TokenId),
-}
 
 impl BulkActions {
     /// Sends the invitations and reminders that are due, while this node leads. Never returns.
@@ -54,6 +48,7 @@ impl BulkActions {
             jobs::pause(limits::NEW_USER_POLL).await;
             let state = self.submitter.state();
             let invites = state.directories().any(|it| it.invites_new_users)
+                || state.gateways().any(|it| it.daily_limit.is_some())
                 || rollout::sends_warnings(&state, self.submitter.clock.now_ms());
             if state.revision() != searched && invites {
                 return;
@@ -63,49 +58,77 @@ impl BulkActions {
 
     /// One round. Returns how long to pause after it; none if nothing was due.
     pub(super) async fn send_due(&self) -> Result<Option<Duration>, AdminError> {
-        let invitations = self.due_invitations().await?.into_iter().map(Due::Invitation);
-        let warnings = self.due_warnings().await?.into_iter().map(Due::Warning);
-        let reminders = self.due_reminders().await?.into_iter().map(Due::Reminder);
-        let due = Vec::from_iter(
-            invitations
-                .chain(warnings)
-                .chain(reminders)
-                .take(limits::REMINDERS_PER_ROUND),
-        );
+        let (round, is_any_due) = self.listings.scan(THIS_NODE, next_round).await?;
         let deadlines = Deadlines::new(&self.submitter.state());
         let mut failures = 0;
-        for email in due.iter().copied() {
-            let report = match email {
-                Due::Invitation(user) => self.invite_new_user(user, &deadlines).await?,
-                Due::Warning(user) => self.warn(user, &deadlines).await?,
-                Due::Reminder(token) => self.remind(token, &deadlines).await?,
+        for email in round {
+            let delivery = match email.kind {
+                EmailKind::NewUser => self.invite_new_user(email.user, &deadlines).await?,
+                EmailKind::Queued(token) => self.send_queued(token, &deadlines).await?,
+                EmailKind::Warning => self.warn(email.user, &deadlines).await?,
+                EmailKind::Reminder(token) => self.remind(token, &deadlines).await?,
             };
-            match report {
-                Some(Report::Sent { .. }) => failures = 0,
-                Some(Report::Failed | Report::Unknown) => {
-                    tracing::warn!(?email, "no message gateway confirmed a scheduled email");
-                    failures += 1;
-                }
-                None => {}
+            let Some(delivery) = delivery else { continue };
+            if matches!(delivery.report, Report::Sent { .. }) {
+                failures = 0;
+                continue;
             }
+            tracing::warn!(?email, "no message gateway confirmed a scheduled email");
+            failures += usize::from(self.suggests_pause(email, delivery));
             if failures == limits::REMINDER_FAILURES {
+                jobs::fail(msg::scheduled_emails_paused());
                 return Ok(Some(limits::REMINDER_BACKOFF));
             }
         }
-        Ok((!due.is_empty()).then_some(limits::REMINDER_PAUSE))
+        Ok(is_any_due.then_some(limits::REMINDER_PAUSE))
     }
 
-    /// Sends the email if the log accepts the changes, which it does for only one of two leaders.
+    fn suggests_pause(&self, email: DueEmail, failed: Delivery) -> bool {
+        match email.kind {
+            // It has its own pause, and uses nothing up.
+            EmailKind::Queued(_) if email.rank == Rank::Retry => false,
+            // These are never repeated, and a gateway that refuses everyone often blames each recipient.
+            EmailKind::NewUser | EmailKind::Reminder(_) if failed.is_recipient_refused => {
+                let state = self.submitter.state();
+                due::gateways_of(&state, email.user).all(|it| !self.submitter.courier.is_well(it))
+            }
+            _ => !failed.is_recipient_refused,
+        }
+    }
+
+    /// Sends a bulk email if the log accepts the changes, which it does for only one of two leaders.
     pub(super) async fn record_and_send(
         &self,
         changes: Vec<Change>,
         email: Message,
-    ) -> Result<Option<Report>, AdminError> {
-        let patience = limits::ADMINISTRATION_DEADLINE;
-        let refused = self.submitter.propose_changes(THIS_NODE, changes, patience).await?;
-        Ok(match refused {
-            Some(_) => None,
-            None => Some(self.submitter.courier.clone().invite(email).await),
-        })
+    ) -> Result<Option<Delivery>, AdminError> {
+        if !self.record(changes).await? {
+            return Ok(None);
+        }
+        Ok(Some(self.submitter.courier.clone().send_bulk(email).await))
     }
+
+    /// Whether the log accepts these changes of the leader.
+    pub(super) async fn record(&self, changes: Vec<Change>) -> Result<bool, AdminError> {
+        let patience = limits::ADMINISTRATION_DEADLINE;
+        Ok(self
+            .submitter
+            .propose_changes(THIS_NODE, changes, patience)
+            .await?
+            .is_none())
+    }
+}
+
+/// The first emails for which a gateway has room, and whether any is due at all.
+fn next_round(state: &Arc<State>, now_ms: u64) -> (Vec<DueEmail>, bool) {
+    let full = Vec::from_iter(
+        state
+            .gateways()
+            .filter(|it| state.bulk_room(it, now_ms) == Some(0))
+            .map(|it| it.id),
+    );
+    let has_room = |email: &&DueEmail| due::gateways_of(state, email.user).any(|it| !full.contains(&it.id));
+    let due = due::all(state, now_ms);
+    let round = due.iter().filter(has_room).take(limits::REMINDERS_PER_ROUND);
+    (round.copied().collect(), !due.is_empty())
 }

@@ -3,7 +3,7 @@
 //! As with directories, these settings are opaque bytes here. They are sealed as a whole because they include the
 //! passwords of providers and email servers.
 
-use quorate_core::{Channel, Gateway, GatewayId, GatewaySettings, Level};
+use quorate_core::{Channel, Gateway, GatewayId, GatewaySettings, Level, LevelRule};
 use quorate_message::msg;
 use strum::IntoEnumIterator;
 use tokio::time::Instant;
@@ -32,12 +32,17 @@ impl ConfiguredObjects {
         let read = self.read_adapter(&mut edit.draft, adapter, previous);
         self.check_redirected(edit, read.redirected);
         // A new gateway has its provider's limit, unless another one was asked for. 0 asks for none.
-        let usual = read
-            .at_once
-            .filter(|_| previous.is_none() && self.submitter.state().level() >= Level::SECOND);
+        let is_new_at = |level| previous.is_none() && self.submitter.state().level() >= level;
+        let (at_once, daily_limit) = (
+            is_new_at(Level::SECOND).then_some(read.at_once).flatten(),
+            is_new_at(LevelRule::DailyLimits.level())
+                .then_some(read.daily_limit)
+                .flatten(),
+        );
         let sealed = self.reseal(edit, &edit.draft.settings.adapter, &read.kept);
         let settings = &mut edit.draft.settings;
-        settings.at_once = settings.at_once.or(usual).filter(|messages| *messages > 0);
+        settings.at_once = settings.at_once.or(at_once).filter(|messages| *messages > 0);
+        settings.daily_limit = settings.daily_limit.or(daily_limit).filter(|messages| *messages > 0);
         settings.channels = read.channels.into();
         settings.adapter = sealed;
         settings.adapter_level = read.level;
@@ -64,6 +69,7 @@ impl ConfiguredObjects {
                 channels: Channel::iter().collect(),
                 kept: Zeroizing::new(adapter.to_vec()),
                 at_once: None,
+                daily_limit: None,
                 level: None,
                 redirected: Vec::new(),
             }

@@ -10,6 +10,7 @@ use quorate_core::{
 };
 use quorate_credentials::in_normal_form;
 use quorate_message::msg;
+use quorate_queue::Lane;
 use quorate_seal::Field;
 use tokio::time::Instant;
 
@@ -18,7 +19,6 @@ use crate::administer::fields::FieldErrors;
 use crate::administer::users::local_attributes::{check_own_groups, check_own_language, check_scope};
 use crate::administer::{AdminError, Material, TokenSpec};
 use crate::users::address;
-use crate::users::hash_queue::HashLane;
 use crate::users::passwords::nt_hash_to_keep;
 
 /// What the rows so far will create.
@@ -233,7 +233,7 @@ impl Imports {
         let name = errors.finish_with(name)?;
         let id = *judged.users.get(&name).ok_or(AdminError::Conflict)?;
         let foreign_password = matches!(user.password, Some(ImportedPassword::Foreign(_)));
-        let lane = HashLane::ADMINISTRATION;
+        let lane = Lane::ADMINISTRATION;
         let verifier = match user.password {
             None => None,
             Some(ImportedPassword::Verifier(verifier)) => Some(verifier),

@@ -124,12 +124,31 @@ impl UserFilter {
 
     /// The users, by ID.
     pub(crate) fn matches<'a>(&'a self, state: &'a State, now_ms: u64) -> impl Iterator<Item = &'a Arc<User>> {
+        self.among(state.users_by_id(), state, now_ms)
+    }
+
+    /// The same, starting after `after`.
+    pub fn matches_after<'a>(
+        &'a self,
+        state: &'a State,
+        now_ms: u64,
+        after: Option<UserId>,
+    ) -> impl Iterator<Item = &'a Arc<User>> {
+        self.among(state.users_after_id(after), state, now_ms)
+    }
+
+    fn among<'a>(
+        &'a self,
+        users: impl Iterator<Item = &'a Arc<User>>,
+        state: &'a State,
+        now_ms: u64,
+    ) -> impl Iterator<Item = &'a Arc<User>> {
         let needle = Needle::new(&self.text);
         let group = self
             .group
             .as_deref()
             .map(|typed| crate::users::groups::group_with_keys(state, typed));
-        state.users_by_id().filter(move |user| {
+        users.filter(move |user| {
             self.fits_account(state, user, now_ms)
                 && (group.is_none() || plan::is_in_any(user, group.as_slice()))
                 && needle.is_in_user(user)

@@ -11,6 +11,7 @@ use quorate_core::{
 };
 use quorate_credentials::{broken_rules, fold_name, in_normal_form};
 use quorate_message::msg;
+use quorate_queue::Lane;
 use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -22,7 +23,6 @@ use crate::administer::{AccessChange, AdminError, Enrolment, Material, TokenSpec
 use crate::limits;
 use crate::ports::Contact;
 use crate::users::address;
-use crate::users::hash_queue::HashLane;
 use crate::users::names::{user_by_own_name, user_named};
 use crate::users::passwords::{History, add_broken, nt_hash_to_keep};
 
@@ -290,7 +290,7 @@ impl Users {
                 .await;
         }
         if let Some(password) = &password {
-            let lane = HashLane::ADMINISTRATION;
+            let lane = Lane::ADMINISTRATION;
             self.check_new_password("password", &former, password, lane).await?;
         }
         let judged_by = password.is_some().then_some(former.revision);
@@ -461,7 +461,7 @@ impl Users {
         field: &str,
         user: &User,
         password: &str,
-        lane: HashLane,
+        lane: Lane,
     ) -> Result<(), AdminError> {
         if user.origin.is_some() {
             return Err(AdminError::OfDirectory);
@@ -486,7 +486,7 @@ impl Users {
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
         let nt_hash = nt_hash_to_keep(&self.submitter.state(), password);
         let password = in_normal_form(password);
-        let (lane, salt) = (HashLane::ADMINISTRATION, self.submitter.random());
+        let (lane, salt) = (Lane::ADMINISTRATION, self.submitter.random());
         let verifier = self.hashes.compute(lane, password, salt, deadline).await?;
         Ok(verifier.with_nt_hash(nt_hash).encode())
     }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use quorate_core::command::{ChangeOwnPassword, OwnPassword};
 use quorate_core::{Actor, Command, User, UserId};
 use quorate_credentials::in_normal_form;
+use quorate_queue::{Lane, Source};
 use quorate_seal::{Field, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -13,7 +14,6 @@ use zeroize::Zeroizing;
 use super::Users;
 use crate::administer::AdminError;
 use crate::limits;
-use crate::users::hash_queue::{HashLane, HashSource};
 
 /// A user's request for a new password.
 pub struct OwnPasswordChange {
@@ -104,10 +104,10 @@ impl Users {
 }
 
 /// The hash queue's lane for one user's password changes, which are handled one at a time.
-fn lane_of(user: UserId, source: IpAddr) -> HashLane {
-    HashLane {
-        source: HashSource::user_at(source),
+fn lane_of(user: UserId, source: IpAddr) -> Lane {
+    Lane {
+        source: Source::Address(quorate_core::site_of(source)),
         user: user.0,
-        ..HashLane::ADMINISTRATION
+        ..Lane::ADMINISTRATION
     }
 }

@@ -24,6 +24,11 @@ async fn gateway(approval: Option<Approval>) -> Gateway {
         };
         gateway.world.add_token(user, mailbox).await;
     }
+    let mail = quorate_core::GatewaySettings {
+        name: "mail".into(),
+        ..quorate_core::GatewaySettings::default()
+    };
+    admin.configured.create_gateway(ROOT, mail, b"smtp").await.unwrap();
     let change = UserChange {
         manager: Some("boss".to_owned()),
         ..UserChange::default()

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use futures_util::future::join_all;
 use parking_lot::Mutex;
 use quorate_core::NodeId;
-use tokio::sync::Semaphore;
+use quorate_queue::{Bounds, Gate};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout, timeout_at};
 
@@ -18,7 +18,7 @@ use crate::{DeadlineExceeded, jobs, limits};
 
 pub(super) struct Route {
     pub known: Mutex<Known>,
-    pub requests: Semaphore,
+    pub requests: Gate,
     /// Held during a comparison.
     comparing: Arc<tokio::sync::Mutex<()>>,
     /// The last probe, with its start and its end. Held during a probe.
@@ -279,7 +279,10 @@ impl Default for Route {
     fn default() -> Self {
         Self {
             known: Mutex::default(),
-            requests: Semaphore::new(limits::DETOUR_REQUESTS_PER_SERVICE),
+            requests: Gate::new(
+                limits::DETOUR_REQUESTS_PER_SERVICE..=limits::DETOUR_REQUESTS_PER_SERVICE,
+                Bounds::total(limits::DETOUR_REQUESTS_WAITING),
+            ),
             comparing: Arc::default(),
             probed: tokio::sync::Mutex::default(),
         }

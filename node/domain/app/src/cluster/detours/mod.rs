@@ -195,9 +195,11 @@ impl Detours {
         deadline: Instant,
     ) -> Passed<T> {
         let route = self.route(service);
-        let room = async { (route.requests.acquire().await, self.requests.acquire().await) };
+        // The peer needs most of the time, or it would take a slow service for one that is down.
+        let until = deadline - deadline.saturating_duration_since(Instant::now()) / 2;
+        let room = async { (route.requests.enter(until).await, self.requests.acquire().await) };
         // Overload is no reason to try a route that is known to be sick.
-        let Ok(_room) = timeout_at(deadline, room).await else {
+        let Ok((Ok(_turn), _place)) = timeout_at(until, room).await else {
             return Passed::Lost;
         };
         // The peer gives up first, so that this node learns why.

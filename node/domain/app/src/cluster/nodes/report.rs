@@ -83,6 +83,9 @@ pub struct NodeReport {
     /// The outside services that have a failing or slow server, with only those servers. Earlier releases send none.
     #[n(52)]
     pub impaired: Option<Vec<super::Service>>,
+    /// Earlier releases send none.
+    #[n(54)]
+    pub full_listeners: Option<Vec<crate::places::FullListener>>,
 }
 
 /// By their numbers in [`NodeReport::numbered_jobs`].

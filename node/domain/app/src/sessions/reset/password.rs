@@ -10,6 +10,7 @@ use quorate_core::command::ResetStep;
 use quorate_core::{Origin, ResetStage, User};
 use quorate_credentials::{BrokenRule, broken_rules, in_normal_form};
 use quorate_message::Message;
+use quorate_queue::Lane;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -17,7 +18,7 @@ use super::{Progress, SessionRefused, Sessions, Ticket};
 use crate::limits;
 use crate::ports::{ChosenBy, DirectoryRefused, NotChanged};
 use crate::users::directory_passwords::DirectoryPasswords;
-use crate::users::hash_queue::{HashLane, HashRefused};
+use crate::users::hash_queue::HashRefused;
 use crate::users::passwords::{History, sentences, verifier_aad};
 
 /// Why a password was not taken. Unless the reset has ended, the user can try again.
@@ -86,10 +87,10 @@ impl Sessions {
 
     async fn write_here(&self, ticket: &Ticket, user: &User, password: &str) -> Result<(), ResetPasswordError> {
         let (deps, deadline) = (&self.deps, Instant::now() + limits::ADMINISTRATION_DEADLINE);
-        let lane = HashLane {
-            client: quorate_core::ClientId::RESET,
+        let lane = Lane {
+            client: quorate_core::ClientId::RESET.0,
             user: user.id.0,
-            ..HashLane::ADMINISTRATION
+            ..Lane::ADMINISTRATION
         };
         let normalised = in_normal_form(password.as_bytes());
         let rules = deps.state().policy().passwords;

@@ -8,6 +8,7 @@
 mod account_changes;
 mod account_ends;
 mod advance;
+mod budget;
 pub(crate) mod links;
 mod new_places;
 mod notices;
@@ -22,7 +23,7 @@ use quorate_core::command::ReportMessage;
 use quorate_core::login::NewCode;
 use quorate_core::method::{self, SALT_BYTES};
 use quorate_core::{
-    Channel, CodeId, CodeRequester, Command, Domain, Fingerprint, Outcome, Report, SentCode, Token, TokenId,
+    Channel, CodeId, CodeRequester, Command, Domain, Fingerprint, Gateway, Outcome, Report, SentCode, Token, TokenId,
     limits as core_limits,
 };
 use quorate_pacing::Backoff;
@@ -202,7 +203,7 @@ impl Courier {
         let (mut attempts, mut pause) = (0_u8, limits::RESEND_PAUSE_MIN);
         loop {
             let deadline = Instant::now() + limits::CARRY_DEADLINE;
-            let tried = self.try_gateways(&message, deadline).await;
+            let tried = self.try_gateways(&message, |_| true, deadline).await;
             attempts = attempts.saturating_add(tried.attempts);
             let tried = Delivery { attempts, ..tried };
             let wait = tried.retry_after.map(|wait| wait.max(pause));
@@ -223,22 +224,39 @@ impl Courier {
 
     /// Sends a message whose result the log does not record. Waits briefly for a gateway that is at its rate limit.
     pub(crate) async fn invite(self, message: Message) -> Report {
+        self.send_patiently(&message, |_| true).await.report
+    }
+
+    async fn send_patiently(&self, message: &Message, is_allowed: impl Fn(&Gateway) -> bool) -> Delivery {
         let deadline = Instant::now() + limits::INVITATION_DEADLINE;
         loop {
-            let tried = self.try_gateways(&message, deadline).await;
+            let tried = self.try_gateways(message, &is_allowed, deadline).await;
             let wait = tried.retry_after.map(|wait| wait.max(limits::RESEND_PAUSE_MIN));
             match wait.and_then(|wait| Instant::now().checked_add(wait)) {
                 Some(next) if next < deadline => sleep_until(next).await,
-                _ => return tried.report,
+                _ => return tried,
             }
         }
     }
 
-    async fn try_gateways(&self, message: &Message, deadline: Instant) -> Delivery {
+    async fn try_gateways(
+        &self,
+        message: &Message,
+        is_allowed: impl Fn(&Gateway) -> bool,
+        deadline: Instant,
+    ) -> Delivery {
         let state = self.deps.state();
         let gateways: Vec<_> = state.gateways().cloned().collect();
         let wording = CustomTemplates::of(&state);
-        self.deps.notifier.send(&gateways, &wording, message, deadline).await
+        let allowed = Vec::from_iter(gateways.iter().filter(|it| is_allowed(it)).map(|it| it.id));
+        drop(state);
+        let delivery = self
+            .deps
+            .notifier
+            .send(&gateways, &allowed, &wording, message, deadline)
+            .await;
+        self.count(delivery.report).await;
+        delivery
     }
 
     /// Whether a code can still be used, as far as this node knows: the user may have requested another.

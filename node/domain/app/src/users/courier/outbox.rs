@@ -59,7 +59,10 @@ impl Courier {
         }
         let noticed = Command::WithNotices(WithNotices {
             command: Box::new(command.clone()),
-            notices: messages.iter().map(|it| self.seal_notice(it)).collect::<Option<_>>()?,
+            notices: messages
+                .iter()
+                .map(|it| self.seal_notice(it, messages.len() > limits::NOTICES_WITHOUT_PAUSE))
+                .collect::<Option<_>>()?,
         });
         (noticed.to_bytes().len() <= limits::NOTICED_COMMAND_BYTES).then_some(noticed)
     }
@@ -79,9 +82,12 @@ impl Courier {
 
     /// Returns how long to wait before the next one; none if there was nothing to send.
     async fn send_next(&self, retries: &mut Retries) -> Option<Duration> {
-        let (id, is_bulk) = next_due(&self.deps.state(), retries)?;
+        let (id, is_paced) = next_due(&self.deps.state(), retries)?;
         if self.deps.replica.leader_id() != Some(self.deps.node) || self.deps.keys.is_empty() {
             return None;
+        }
+        if is_bulk(id) && self.open_notice(id).is_some_and(|it| !self.has_room_for(&it, 0)) {
+            return Some(limits::NOTICE_PAUSE);
         }
         // A new leader may not know yet that the previous one has sent it.
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
@@ -91,7 +97,11 @@ impl Courier {
         let pause = Backoff::new(limits::NOTICE_RETRY_MIN, limits::NOTICE_RETRY_MAX).after(previous);
         retries.insert(id, (Instant::now() + pause, pause));
         let message = self.open_notice(id)?;
-        match self.clone().invite(message.clone()).await {
+        let report = match is_bulk(id) {
+            true => self.clone().send_bulk(message.clone()).await.report,
+            false => self.clone().invite(message.clone()).await,
+        };
+        match report {
             Report::Failed => {
                 log_unsent(&message, "no gateway accepted it; it is tried again later");
                 return Some(limits::NOTICE_PAUSE);
@@ -102,10 +112,10 @@ impl Courier {
         if let Err(error) = self.deps.submit(&Command::SettleNotice(SettleNotice { id })).await {
             tracing::warn!(%error, user = message.user, "a notice may be sent twice");
         }
-        Some(if is_bulk { limits::NOTICE_PAUSE } else { Duration::ZERO })
+        Some(if is_paced { limits::NOTICE_PAUSE } else { Duration::ZERO })
     }
 
-    fn seal_notice(&self, message: &Message) -> Option<Notice> {
+    fn seal_notice(&self, message: &Message, is_one_of_many: bool) -> Option<Notice> {
         let SendReason::AccountChanged(change) = &message.occasion else {
             return None;
         };
@@ -120,9 +130,11 @@ impl Courier {
             domain: message.domain,
         };
         let plain = Zeroizing::new(minicbor::to_vec(content).ok()?);
+        let is_announcement = matches!(change.purpose, TextPurpose::AccountEnding | TextPurpose::AccountIdle);
+        let id = CodeId(message.id.0 & !1 | u64::from(is_one_of_many || is_announcement));
         Some(Notice {
-            id: message.id,
-            content: self.deps.seal(aad(Field::Notice, message.id.0), &plain).into(),
+            id,
+            content: self.deps.seal(aad(Field::Notice, id.0), &plain).into(),
         })
     }
 
@@ -155,16 +167,25 @@ impl Courier {
     }
 }
 
-/// The next notice to send, and whether it is one of many. The newest is then first, so that a bulk action does not
-/// delay the notice of a later change.
+/// The next notice to send, and whether so many wait that they are paced. The newest is then first. Those of a bulk action
+/// are last: a user whose factor has changed must hear of it at once.
 fn next_due(state: &State, retries: &mut Retries) -> Option<(CodeId, bool)> {
     retries.retain(|id, _| state.notice(*id).is_some());
     let now = Instant::now();
-    let mut due = state
+    let due = state
         .notices()
         .filter(|id| retries.get(id).is_none_or(|(at, _)| *at <= now));
-    let is_bulk = state.notice_count() - retries.len() > limits::NOTICES_WITHOUT_PAUSE;
-    Some((if is_bulk { due.next_back() } else { due.next() }?, is_bulk))
+    let is_paced = state.notice_count() - retries.len() > limits::NOTICES_WITHOUT_PAUSE;
+    let next = match is_paced {
+        true => due.rev().min_by_key(|id| is_bulk(*id)),
+        false => due.min_by_key(|id| is_bulk(*id)),
+    };
+    Some((next?, is_paced))
+}
+
+/// The last bit of the ID says so, because the content is sealed. In the notices of earlier releases, it is random.
+fn is_bulk(id: CodeId) -> bool {
+    id.0 & 1 == 1
 }
 
 #[cfg(test)]

@@ -2,67 +2,27 @@
 //!
 //! One hash takes 30 to 40 ms of a core and 19 MiB. On the threads that serve packets, it would stall logins that need
 //! no password; without a limit, anyone who can send packets could overload the node. There is therefore a fixed
-//! number of threads, each keeping its memory between passwords, behind a bounded queue that is fair by
-//! client, source and user (see [`fair`]). Jobs whose caller has given up are dropped without hashing.
+//! number of threads, each keeping its memory between passwords, behind a bounded [`FairQueue`].
+//! Jobs whose caller has given up are dropped without hashing.
 //!
 //! Unknown users queue under a digest of what was typed, exactly like known ones.
 
-mod fair;
 #[cfg(test)]
 mod tests;
 
-use std::net::IpAddr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Instant as CpuInstant;
+use std::time::{Duration, Instant as CpuInstant};
 
 use parking_lot::{Condvar, Mutex};
-use quorate_core::{ClientId, site_of};
+use quorate_queue::{Bounds, FairQueue, Full, Ticket};
 use quorate_seal::{ForeignHash, HashMemory, PasswordVerifier};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout_at};
 use zeroize::Zeroizing;
 
-use self::fair::{Bounds, FairQueue, Full};
 use crate::limits;
-
-/// The queue's key for fairness. All password changes by administrators share one lane.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct HashLane {
-    /// The client that the login came through.
-    pub client: ClientId,
-    pub source: HashSource,
-    /// A digest of the user's canonical name, whether or not the user exists.
-    pub user: u64,
-}
-
-impl HashLane {
-    /// The lane for administrative work: no client and no user has these IDs.
-    pub const ADMINISTRATION: HashLane = HashLane {
-        client: ClientId(u64::MAX),
-        source: HashSource::Shared(0),
-        user: u64::MAX,
-    };
-}
-
-/// Where a password comes from, as far as its client tells.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum HashSource {
-    /// The user's own address, from [`HashSource::user_at`]. It may fill only a part of its client's share.
-    Address(IpAddr),
-    /// A digest of the sender's address and of whatever else it reports about the device. Any number of users may be
-    /// behind it, so it may fill its client's whole share while no other source needs room.
-    Shared(u64),
-}
-
-impl HashSource {
-    /// A user at this address. All addresses of an IPv6 /64 are one source.
-    #[must_use]
-    pub fn user_at(address: IpAddr) -> Self {
-        Self::Address(site_of(address))
-    }
-}
 
 /// A password was not hashed, because the queue or a share of it is full, or the deadline has passed. Valid logins alone
 /// can cause that, so it is answered with silence.
@@ -114,31 +74,27 @@ impl HashQueue {
     /// [`HashRefused`] if it was not computed.
     pub async fn verify(
         &self,
-        lane: HashLane,
+        ticket: impl Into<Ticket>,
         verifier: Arc<PasswordVerifier>,
         password: Zeroizing<Vec<u8>>,
         deadline: Instant,
     ) -> Result<bool, HashRefused> {
         let work = move |memory: &mut HashMemory| verifier.matches(&password, memory);
-        self.run(Turn::First(lane), deadline, work).await
+        self.run(ticket.into(), deadline, work).await
     }
 
-    /// Like [`HashQueue::verify`], for a login that has had a password hashed. It always has room: a wrong password can
-    /// need more hashes than the right one, so a refusal would tell them apart without counting the guess.
-    pub(crate) async fn verify_further(
-        &self,
-        lane: HashLane,
-        verifier: Arc<PasswordVerifier>,
-        password: Zeroizing<Vec<u8>>,
-        deadline: Instant,
-    ) -> Result<bool, HashRefused> {
-        let work = move |memory: &mut HashMemory| verifier.matches(&password, memory);
-        self.run(Turn::Further(lane), deadline, work).await
-    }
-
-    /// Whether a password in this lane would now be refused.
-    pub(crate) fn is_overloaded(&self, lane: HashLane) -> bool {
-        self.shared.inner.lock().queue.room_for(lane).is_err()
+    /// Waits as long as a password would, and is refused like one, but hashes nothing. Returns at once unless there is a
+    /// backlog.
+    pub(crate) async fn wait_for_turn(&self, ticket: Ticket, deadline: Instant) -> Result<(), HashRefused> {
+        let figures = self.figures();
+        if figures.waiting == 0 && (self.in_place || figures.in_flight < self.threads) {
+            return Ok(());
+        }
+        let ended = self.submit(ticket, None)?;
+        timeout_at(deadline, ended)
+            .await
+            .map_err(|_| HashRefused)?
+            .map_err(|_| HashRefused)?
     }
 
     /// Computes the verifier of a new password.
@@ -147,13 +103,13 @@ impl HashQueue {
     /// [`HashRefused`] if it was not computed.
     pub async fn compute(
         &self,
-        lane: HashLane,
+        ticket: impl Into<Ticket>,
         password: Zeroizing<Vec<u8>>,
         salt: [u8; quorate_seal::limits::SALT_LEN],
         deadline: Instant,
     ) -> Result<PasswordVerifier, HashRefused> {
         let work = move |memory: &mut HashMemory| PasswordVerifier::compute(&password, salt, memory);
-        self.run(Turn::First(lane), deadline, work).await
+        self.run(ticket.into(), deadline, work).await
     }
 
     /// Computes the verifier that wraps another product's hash.
@@ -162,13 +118,13 @@ impl HashQueue {
     /// [`HashRefused`] if it was not computed.
     pub async fn wrap(
         &self,
-        lane: HashLane,
+        ticket: impl Into<Ticket>,
         foreign: ForeignHash,
         salt: [u8; quorate_seal::limits::SALT_LEN],
         deadline: Instant,
     ) -> Result<PasswordVerifier, HashRefused> {
         let work = move |memory: &mut HashMemory| PasswordVerifier::wrap(foreign, salt, memory);
-        self.run(Turn::First(lane), deadline, work).await
+        self.run(ticket.into(), deadline, work).await
     }
 
     /// Figures for the metrics.
@@ -176,7 +132,7 @@ impl HashQueue {
     pub fn figures(&self) -> HashFigures {
         let (waiting, in_flight) = {
             let inner = self.shared.inner.lock();
-            (inner.queue.waiting(), inner.queue.out())
+            (inner.queue.waiting(), inner.in_flight)
         };
         HashFigures {
             threads: self.threads,
@@ -192,12 +148,15 @@ impl HashQueue {
     /// Runs `work` on a hash thread when it is its turn, and returns its result.
     async fn run<T: Send + 'static>(
         &self,
-        turn: Turn,
+        ticket: Ticket,
         deadline: Instant,
         work: impl FnOnce(&mut HashMemory) -> T + Send + 'static,
     ) -> Result<T, HashRefused> {
         let (send_result, mut result) = oneshot::channel();
-        let ended = self.submit(turn, Box::new(move |memory| drop(send_result.send(work(memory)))))?;
+        let ended = self.submit(
+            ticket,
+            Some(Box::new(move |memory| drop(send_result.send(work(memory))))),
+        )?;
         match timeout_at(deadline, ended).await {
             Ok(Ok(ended)) => ended.and_then(|()| result.try_recv().map_err(|_| HashRefused)),
             // The deadline has passed, the job has panicked, or the queue is shutting down.
@@ -205,17 +164,20 @@ impl HashQueue {
         }
     }
 
-    fn submit(&self, turn: Turn, work: Work) -> Result<oneshot::Receiver<Result<(), HashRefused>>, HashRefused> {
+    fn submit(
+        &self,
+        ticket: Ticket,
+        work: Option<Work>,
+    ) -> Result<oneshot::Receiver<Result<(), HashRefused>>, HashRefused> {
         let (caller, ended) = oneshot::channel();
-        let job = Job { work, caller };
-        match turn {
-            Turn::First(lane) => {
-                let pushed = self.shared.inner.lock().queue.push(lane, job);
-                if let Some((full, displaced)) = pushed.map_err(|full| self.shared.refused(full))? {
-                    let _ = displaced.caller.send(Err(self.shared.refused(full)));
-                }
-            }
-            Turn::Further(lane) => self.shared.inner.lock().queue.push_further(lane, job),
+        let pushed = self
+            .shared
+            .inner
+            .lock()
+            .queue
+            .push(ticket, Job { work, caller }, Instant::now());
+        if let Some((full, displaced)) = pushed.map_err(|full| self.shared.refused(full))? {
+            let _ = displaced.caller.send(Err(self.shared.refused(full)));
         }
         if self.in_place {
             self.shared.work_off();
@@ -248,16 +210,11 @@ pub struct HashFigures {
     pub refused_overload_total: u64,
 }
 
-/// Whether a job is the first of its login.
-enum Turn {
-    First(HashLane),
-    Further(HashLane),
-}
-
 type Work = Box<dyn FnOnce(&mut HashMemory) + Send>;
 
 struct Job {
-    work: Work,
+    /// None if it only takes a turn.
+    work: Option<Work>,
     /// Told when the work is done or displaced. Sending fails if the caller has given up, which is fine.
     caller: oneshot::Sender<Result<(), HashRefused>>,
 }
@@ -273,7 +230,16 @@ struct Shared {
 
 struct Inner {
     queue: FairQueue<Job>,
+    in_flight: usize,
     closed: bool,
+}
+
+impl Inner {
+    fn pop(&mut self) -> Option<(u64, Job)> {
+        let next = self.queue.pop(Instant::now())?;
+        self.in_flight += 1;
+        Some(next)
+    }
 }
 
 impl Shared {
@@ -283,10 +249,12 @@ impl Shared {
             per_address: limits::HASHES_WAITING_PER_ADDRESS_AND_THREAD * threads,
             per_client: limits::HASHES_WAITING_PER_CLIENT_AND_THREAD * threads,
             total: limits::HASHES_WAITING_PER_THREAD * threads,
+            is_one_per_user: true,
         };
         Self {
             inner: Mutex::new(Inner {
                 queue: FairQueue::new(bounds),
+                in_flight: 0,
                 closed: false,
             }),
             arrived: Condvar::new(),
@@ -320,7 +288,7 @@ impl Shared {
     fn work_off(&self) {
         let mut memory = HashMemory::new();
         loop {
-            let next = self.inner.lock().queue.pop();
+            let next = self.inner.lock().pop();
             let Some((user, job)) = next else { return };
             self.perform(user, job, &mut memory);
         }
@@ -328,21 +296,30 @@ impl Shared {
 
     fn perform(&self, user: u64, Job { work, caller }: Job, memory: &mut HashMemory) {
         // After a panic the job gets no result, which counts as a refusal, and the thread continues with the next.
-        let is_done = !caller.is_closed() && catch_unwind(AssertUnwindSafe(|| self.timed(work, memory))).is_ok();
-        self.inner.lock().queue.done(user);
+        let took = match work {
+            Some(work) if !caller.is_closed() => catch_unwind(AssertUnwindSafe(|| Some(self.timed(work, memory)))),
+            Some(_) | None => Ok(None),
+        };
+        {
+            let mut inner = self.inner.lock();
+            inner.queue.done(user, took.as_ref().ok().copied().flatten());
+            inner.in_flight -= 1;
+        }
         // Another thread may have skipped this user's next item and gone to sleep.
         self.arrived.notify_one();
-        if is_done {
+        if took.is_ok() {
             let _ = caller.send(Ok(()));
         }
     }
 
-    fn timed(&self, work: Work, memory: &mut HashMemory) {
+    fn timed(&self, work: Work, memory: &mut HashMemory) -> Duration {
         let started = CpuInstant::now();
         work(memory);
-        let busy_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
+        let took = started.elapsed();
+        let busy_us = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
         self.busy_us.fetch_add(busy_us, Ordering::Relaxed);
         self.computed.fetch_add(1, Ordering::Relaxed);
+        took
     }
 
     /// The next job, or `None` once the queue was dropped. If no job arrives for a while, the memory is released.
@@ -353,7 +330,7 @@ impl Shared {
                 if inner.closed {
                     return None;
                 }
-                if let Some(next) = inner.queue.pop() {
+                if let Some(next) = inner.pop() {
                     return Some(next);
                 }
                 if memory.is_empty() {

@@ -1,10 +1,11 @@
-use std::time::Duration;
+use quorate_core::site_of;
+use quorate_queue::{Lane, Source};
 
 use super::*;
 
-const ALICE: HashLane = HashLane {
-    client: ClientId(1),
-    source: HashSource::Shared(1),
+const ALICE: Lane = Lane {
+    client: 1,
+    source: Source::Shared(1),
     user: 1,
 };
 
@@ -27,9 +28,9 @@ impl HashQueue {
     }
 
     /// Fills the share of the lane's source with jobs of other users.
-    pub(crate) fn flood(&self, lane: HashLane) {
+    pub(crate) fn flood(&self, lane: Lane) {
         for user in 0..limits::HASHES_WAITING_PER_THREAD as u64 {
-            let _ = self.submit(Turn::First(HashLane { user, ..lane }), Box::new(|_| ()));
+            let _ = self.submit(Lane { user, ..lane }.into(), Some(Box::new(|_| ())));
         }
     }
 }
@@ -54,10 +55,7 @@ async fn a_password_is_computed_and_verified() {
 #[tokio::test]
 async fn a_user_a_client_and_the_whole_queue_each_have_a_bound() {
     let queue = HashQueue::without_threads();
-    let submit = |client: u64, user: u64| {
-        let client = ClientId(client);
-        queue.submit(Turn::First(HashLane { client, user, ..ALICE }), Box::new(|_| ()))
-    };
+    let submit = |client: u64, user: u64| queue.submit(Lane { client, user, ..ALICE }.into(), Some(Box::new(|_| ())));
     for _ in 0..limits::HASHES_WAITING_PER_USER {
         submit(1, 1).unwrap();
     }
@@ -67,7 +65,12 @@ async fn a_user_a_client_and_the_whole_queue_each_have_a_bound() {
         submit(1, user).unwrap();
         user += 1;
     }
-    assert_eq!(submit(1, user).err(), Some(HashRefused), "the client's share is full");
+    // The client's share is full. Its other users displace the first one, until each has one place.
+    for _ in 1..limits::HASHES_WAITING_PER_USER {
+        submit(1, user).unwrap();
+        user += 1;
+    }
+    assert_eq!(submit(1, user).err(), Some(HashRefused));
     // The second client fills the queue, and then displaces the first until both have half of it.
     for _ in 0..limits::HASHES_WAITING_PER_THREAD / 2 {
         submit(2, user).unwrap();
@@ -79,7 +82,7 @@ async fn a_user_a_client_and_the_whole_queue_each_have_a_bound() {
     let figures = queue.figures();
     assert_eq!(
         (figures.refused_lane_total, figures.refused_overload_total),
-        (2, displaced + 1)
+        (1 + limits::HASHES_WAITING_PER_USER as u64, displaced + 1)
     );
 }
 
@@ -91,10 +94,11 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
         per_address: 2,
         per_client: 2,
         total: 9,
+        is_one_per_user: true,
     });
     let submit = |address: &str| {
-        let source = HashSource::user_at(address.parse().unwrap());
-        queue.submit(Turn::First(HashLane { source, ..ALICE }), Box::new(|_| ()))
+        let source = Source::Address(site_of(address.parse().unwrap()));
+        queue.submit(Lane { source, ..ALICE }.into(), Some(Box::new(|_| ())))
     };
     let _first = submit("2001:db8::1").unwrap();
     let mut second = submit("2001:db8::2").unwrap();
@@ -123,8 +127,8 @@ async fn many_at_once_are_all_answered() {
     let mut under_way = tokio::task::JoinSet::new();
     for user in 0..24 {
         let (queue, verifier) = (Arc::clone(&queue), Arc::clone(&verifier));
-        let lane = HashLane {
-            client: ClientId(user % 3),
+        let lane = Lane {
+            client: user % 3,
             user: user % 8,
             ..ALICE
         };

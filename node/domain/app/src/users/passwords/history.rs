@@ -8,12 +8,13 @@ use std::sync::Arc;
 
 use quorate_core::{PasswordRules, Sealed, User, UserId};
 use quorate_credentials::BrokenRule;
+use quorate_queue::Ticket;
 use quorate_seal::{Aad, Field, KeyRing, PasswordVerifier, SealError};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::ports::aad;
-use crate::users::hash_queue::{HashLane, HashQueue, HashRefused};
+use crate::users::hash_queue::{HashQueue, HashRefused};
 
 /// The opened verifiers of a user's last passwords.
 pub(crate) struct History {
@@ -55,14 +56,16 @@ impl History {
     pub(crate) async fn check(
         &self,
         hashes: &HashQueue,
-        lane: HashLane,
+        ticket: impl Into<Ticket>,
         password: &[u8],
         deadline: Instant,
     ) -> Result<Option<BrokenRule>, HashRefused> {
-        let mut used = false;
+        let (ticket, mut used) = (ticket.into(), false);
         for verifier in &self.verifiers {
             let password = Zeroizing::new(password.to_vec());
-            used |= hashes.verify(lane, verifier.clone(), password, deadline).await?;
+            used |= hashes
+                .verify(ticket.clone(), verifier.clone(), password, deadline)
+                .await?;
         }
         Ok(used.then_some(BrokenRule::Used(self.last)))
     }

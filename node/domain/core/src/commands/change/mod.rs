@@ -59,7 +59,7 @@ pub use self::{
     policy::SetPolicy,
     reference::ConfirmReference,
     relink::RelinkUser,
-    reminder::SendReminder,
+    reminder::{QueueInvitation, SendReminder},
     restrictions::LiftRestrictions,
     retention::SetRetention,
     risk::{ClearRisk, SetTrip},
@@ -201,6 +201,9 @@ with_changes!(with_dispatch, {
         /// Renews an invitation for a scheduled reminder.
         #[n(370)]
         SendReminder(#[n(0)] SendReminder),
+        /// Has an invitation wait until a message gateway has room for its email.
+        #[n(900)]
+        QueueInvitation(#[n(0)] QueueInvitation),
         /// Invites a directory's new user automatically.
         #[n(600)]
         InviteNewUser(#[n(0)] InviteNewUser),

@@ -1,4 +1,4 @@
-//! A scheduled reminder of an invitation. The email is sent only by the node whose change is accepted.
+//! A scheduled reminder of an invitation, or an invitation that had to wait. The email is sent only by the node whose change is accepted.
 
 use minicbor::{Decode, Encode};
 
@@ -16,13 +16,14 @@ use crate::{
     },
     values::{
         ids::{Revision, Sealed, TokenId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::{is_sealed, require},
     },
 };
 
 /// Counts a reminder, and gives an invitation the code and the validity of that email. Earlier codes keep their own.
+/// For a queued invitation, it counts nothing and replaces them.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct SendReminder {
     /// The registration code.
@@ -44,7 +45,13 @@ pub struct SendReminder {
 
 impl Decide for SendReminder {
     fn terms(&self, state: &State) -> Terms {
-        Terms::new(ChangeKind::SendReminder, Permission::ManageTokens).of(owner(state, self.token))
+        let is_first = state.token(self.token).is_some_and(|it| state.is_unsent_invitation(it));
+        let kind = if is_first {
+            ChangeKind::InviteNewUser
+        } else {
+            ChangeKind::SendReminder
+        };
+        Terms::new(kind, Permission::ManageTokens).of(owner(state, self.token))
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
@@ -52,11 +59,14 @@ impl Decide for SendReminder {
             revised_token(state, self.token, Some(self.expected), revision)?,
             state.stamp().ms,
         );
-        let Some(Invitation::Mailed { reminders }) = token.invitation.filter(|_| token.active_at(now_ms)) else {
-            return Err(Refusal::NotAllowed);
+        let reminders = match token.invitation {
+            Some(Invitation::Mailed { reminders }) if token.active_at(now_ms) => Some(reminders),
+            _ if state.is_queued_invitation(&token) => None,
+            _ => return Err(Refusal::NotAllowed),
         };
         Refusal::Conflict.unless(token.used == self.used)?;
-        Refusal::LimitReached.unless(reminders < state.policy().reminders.unwrap_or_default().count)?;
+        let most = state.policy().reminders.unwrap_or_default().count;
+        Refusal::LimitReached.unless(reminders.is_none_or(|reminders| reminders < most))?;
         require(is_sealed(&self.secret), Field::Seed)?;
         let left_ms = self.expires_ms.saturating_sub(now_ms);
         require((1..=limits::TEMPORARY_MS_MAX).contains(&left_ms), Field::Expiry)?;
@@ -66,16 +76,52 @@ impl Decide for SendReminder {
             secret: self.secret.clone(),
             used: Used::nothing(CodeKind::Registration),
             invitation: Some(Invitation::Mailed {
-                reminders: reminders + 1,
+                reminders: reminders.map_or(0, |reminders| reminders + 1),
             }),
             ..token
         };
-        renewed.expires_ms = Some(self.expires_ms);
-        renewed.earlier_codes_ms = (state.level() >= Level::FOURTH).then_some(earlier_codes_ms);
+        (renewed.expires_ms, renewed.queued_ms) = (Some(self.expires_ms), None);
+        renewed.earlier_codes_ms = (state.level() >= Level::FOURTH && reminders.is_some()).then_some(earlier_codes_ms);
         Ok(saved(state, renewed))
     }
 
     fn required_level(&self) -> Level {
         Level::THIRD
+    }
+}
+
+/// Has an invitation wait until a message gateway has room for its email. [`SendReminder`] ends the wait.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct QueueInvitation {
+    /// The registration code.
+    #[n(0)]
+    pub token: TokenId,
+    /// Whether the user has an earlier email. Otherwise the invitation is not valid while it waits.
+    #[n(1)]
+    pub is_reminder: bool,
+    /// How often no gateway has taken this email.
+    #[n(2)]
+    pub failures: u8,
+}
+
+impl Decide for QueueInvitation {
+    fn terms(&self, state: &State) -> Terms {
+        Terms::new(ChangeKind::QueueInvitation, Permission::GiveTemporaryCodes).of(owner(state, self.token))
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        let (mut token, since_ms) = (revised_token(state, self.token, None, revision)?, state.stamp().ms);
+        Refusal::NotAllowed.unless(state.may_queue_invitation(&token))?;
+        let (is_reminder, failures) = (self.is_reminder, self.failures);
+        token.invitation = Some(Invitation::Queued { is_reminder, failures });
+        token.queued_ms = Some(since_ms);
+        if !is_reminder {
+            token.expires_ms = token.expires_ms.min(Some(since_ms));
+        }
+        Ok(saved(state, token))
+    }
+
+    fn required_level(&self) -> Level {
+        LevelRule::DailyLimits.level()
     }
 }

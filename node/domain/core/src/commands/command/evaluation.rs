@@ -64,6 +64,7 @@ impl Command {
             | Command::TurnBackTime(_)
             | Command::NoteRunningTime(_)
             | Command::HoldTurn(_)
+            | Command::CountMessage(_)
             | Command::FoldGroups(_)
             | Command::NoteSync(_)
             | Command::BindNames(_)

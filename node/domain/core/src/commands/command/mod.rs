@@ -28,6 +28,7 @@ mod complete_eap;
 mod complete_replacement;
 mod confirm_change;
 mod consume_code;
+mod count_message;
 mod delete_join_token;
 mod enrol_phone;
 mod enrol_token;
@@ -101,6 +102,7 @@ pub use self::{
     complete_replacement::CompleteReplacement,
     confirm_change::ConfirmChange,
     consume_code::{CodeProof, ConsumeCode},
+    count_message::CountMessage,
     delete_join_token::DeleteJoinToken,
     enrol_phone::EnrolPhone,
     enrol_token::EnrolToken,
@@ -316,6 +318,9 @@ pub enum Command {
     /// Holds a turn at a gateway that takes only so many messages at a time, or gives it back.
     #[n(39)]
     HoldTurn(#[n(0)] HoldTurn),
+    /// Counts a message against the daily limit of its gateway.
+    #[n(900)]
+    CountMessage(#[n(0)] CountMessage),
     /// Adds keys to the names of groups that an earlier release stored.
     #[n(110)]
     FoldGroups(#[n(0)] FoldGroups),
@@ -396,6 +401,7 @@ impl Command {
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,
             Command::NoteRunningTime(_) => LevelRule::DeletionPause.level(),
+            Command::CountMessage(_) => LevelRule::DailyLimits.level(),
             Command::NoteAddress(_) => Level::FOURTH,
             Command::RenewIsolation(_) => Level::FOURTH,
             Command::RecordIsolation(record) => record.required_level(),

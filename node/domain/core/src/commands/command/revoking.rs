@@ -101,6 +101,7 @@ impl Command {
             | Command::TurnBackTime(_)
             | Command::NoteRunningTime(_)
             | Command::HoldTurn(_)
+            | Command::CountMessage(_)
             | Command::RecordAccounting(_)
             | Command::EnrolMachine(_)
             | Command::CheckInMachine(_)

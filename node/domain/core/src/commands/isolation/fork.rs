@@ -306,7 +306,7 @@ fn is_local(state: &State, command: &Command, now_ms: u64) -> bool {
         // These continue a login, and grant nothing without the gate.
         Command::BeginSession(_) | Command::SpendForm(_) | Command::SpendTicket(_) | Command::CompleteEap(_) => true,
         Command::EndSession(_) | Command::SummarizeRejects(_) | Command::RecordAccounting(_) => true,
-        Command::ReportMessage(_) | Command::HoldTurn(_) => true,
+        Command::ReportMessage(_) | Command::HoldTurn(_) | Command::CountMessage(_) => true,
         Command::RememberPassword(_) | Command::NotePasswordChange(_) | Command::RehashPassword(_) => true,
         _ => false,
     }

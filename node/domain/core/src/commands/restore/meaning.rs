@@ -62,6 +62,7 @@ impl ChangeKind {
             Kind::CallerIdentified         => Nothing,
             Kind::WarnOfDeadline           => Nothing,
             Kind::DeadlineMissed           => Nothing,
+            Kind::QueueInvitation          => Nothing,
             Kind::SendReminder             => Nothing,
             Kind::InviteNewUser            => Creates,
             Kind::AllowEnrolment           => Nothing,

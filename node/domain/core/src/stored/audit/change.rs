@@ -82,6 +82,9 @@ with_change_kinds!({
         /// An invitation was renewed for a scheduled reminder.
         #[n(370)]
         SendReminder,
+        /// An invitation waits until a message gateway has room for its email.
+        #[n(900)]
+        QueueInvitation,
         /// A message gateway has accepted an email about a user's enrolment deadline.
         #[n(835)]
         WarnOfDeadline,

@@ -15,7 +15,7 @@ use crate::{
     },
     values::{
         ids::{Sealed, identifier},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::Field,
     },
 };
@@ -56,6 +56,9 @@ pub struct GatewaySettings {
     /// The domains whose users it serves, sorted; empty for all users.
     #[cbor(n(7), skip_if = "<[Domain]>::is_empty")]
     pub domains: Box<[Domain]>,
+    /// How many messages its provider takes in 24 hours, from all nodes together; none for no limit.
+    #[n(8)]
+    pub daily_limit: Option<u32>,
 }
 
 impl Gateway {
@@ -101,7 +104,8 @@ impl Settings for GatewaySettings {
     fn required_level(&self) -> Level {
         let own = (self.at_once.is_some() || self.outline.is_some()).then_some(Level::SECOND);
         let tied = (!self.domains.is_empty()).then_some(Level::FOURTH);
-        own.max(tied).max(self.adapter_level).unwrap_or_default()
+        let limited = self.daily_limit.map(|_| LevelRule::DailyLimits.level());
+        own.max(tied).max(limited).max(self.adapter_level).unwrap_or_default()
     }
 
     fn check(&self, state: &State) -> Violations {
@@ -120,6 +124,10 @@ impl Settings for GatewaySettings {
         if let Some(at_once) = self.at_once {
             let place = Field::Settings.named("at_once");
             found.within(place, at_once, limits::AT_ONCE, msg::use_range_messages);
+        }
+        if let Some(limit) = self.daily_limit {
+            let place = Field::Settings.named("daily_limit");
+            found.within(place, limit, limits::DAILY_LIMIT, msg::use_range_messages);
         }
         let mut directories = self.domains.iter().filter_map(|domain| domain.directory());
         if directories.any(|id| state.directory(id).is_none()) || !self.domains.is_sorted_by(|a, b| a < b) {
@@ -152,6 +160,7 @@ impl Behavior for GatewayId {
             adapter_level: _,
             outline,
             domains,
+            daily_limit,
         } = &gateway.settings;
         values.put("name", text(name));
         values.put("enabled", flag(gateway.enabled));
@@ -159,6 +168,7 @@ impl Behavior for GatewayId {
         values.put("priority", number(*priority));
         values.put("domains", list(domains.iter().map(|it| state.domain_name(*it))));
         values.put("at_once", at_once.and_then(number));
+        values.put("daily_limit", daily_limit.and_then(number));
         values.connection(adapter, outline.as_ref());
     }
 }

@@ -52,6 +52,8 @@ pub enum MessageEvent {
     },
     /// That message is no longer on its way.
     TurnEnded { gateway: GatewayId, turn: u64 },
+    /// A gateway with a daily limit has accepted a message.
+    MessageCounted(GatewayId),
 }
 
 impl MessageEvent {
@@ -97,6 +99,7 @@ impl MessageEvent {
                 node,
                 until_ms,
             } => state.memory_mut().turns.insert((*gateway, *turn), *node, *until_ms),
+            Self::MessageCounted(gateway) => state.count_message(*gateway),
             Self::TurnEnded { gateway, turn } => state.memory_mut().turns.remove(&(*gateway, *turn)),
         }
     }

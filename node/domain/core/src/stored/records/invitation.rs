@@ -13,6 +13,16 @@ pub enum Invitation {
     /// It leads to a token in place of a lost one.
     #[n(1)]
     Replacement,
+    /// It waits until a message gateway has room for its email.
+    #[n(2)]
+    Queued {
+        /// Whether an earlier email was sent.
+        #[n(0)]
+        is_reminder: bool,
+        /// How often no gateway has taken this email.
+        #[n(1)]
+        failures: u8,
+    },
 }
 
 /// When users are reminded of an emailed invitation.

@@ -353,6 +353,8 @@ pub struct RareTokenFields {
     /// The strength of the session in which its user enrolled it, if that is less than its kind can prove (ADR 85).
     /// An invitation has the ceiling of its address.
     pub ceiling: Option<Strength>,
+    /// Since when an invitation waits for its email, in ms since 1970.
+    pub queued_ms: Option<u64>,
 }
 
 with_rare_fields! {
@@ -382,6 +384,7 @@ with_rare_fields! {
         20: origin_details,
         21: asserted_domains,
         22: ceiling,
+        23: queued_ms,
     }
 }
 

@@ -23,6 +23,27 @@ impl State {
         invitations.filter_map(|it| it.expires_ms).min().unwrap_or(u64::MAX)
     }
 
+    /// Whether an invitation can wait for an email. One that was withdrawn must not become valid again.
+    pub fn may_queue_invitation(&self, token: &Token) -> bool {
+        matches!(
+            token.invitation,
+            Some(Invitation::Mailed { .. } | Invitation::Queued { .. })
+        ) && token.standing == Standing::Enabled
+            && !self.has_ended_permanently(token)
+    }
+
+    /// Whether an invitation waits for its email. A user who was waiting in a backup may have enrolled since.
+    pub fn is_queued_invitation(&self, token: &Token) -> bool {
+        matches!(token.invitation, Some(Invitation::Queued { .. }))
+            && self.may_queue_invitation(token)
+            && self.cluster().and_then(|cluster| cluster.restored_ms) < token.queued_ms
+    }
+
+    /// Whether an invitation was queued, and has never been emailed.
+    pub fn is_unsent_invitation(&self, token: &Token) -> bool {
+        matches!(token.invitation, Some(Invitation::Queued { is_reminder: false, .. }))
+    }
+
     /// Runs after a token was saved or deleted. `previous` is what it was before.
     pub(crate) fn review_invitations(&mut self, previous: Option<&Token>, saved: Option<&Token>) {
         if self.level() < Level::FOURTH {

@@ -11,6 +11,7 @@ mod accounting;
 mod advance_codes;
 mod approvals;
 mod credentials;
+mod daily_limits;
 mod devices;
 mod domains;
 mod expiring;
@@ -229,6 +230,13 @@ impl State {
     pub fn users_by_id(&self) -> impl Iterator<Item = &Arc<User>> + '_ {
         self.prepare_scan();
         let shown = self.users.iter().filter(|(id, _)| self.shows_user(**id));
+        shown.map(|(_, user)| user)
+    }
+
+    /// The same, starting after `after`. Its cost depends only on how many are taken.
+    pub fn users_after_id(&self, after: Option<UserId>) -> impl Iterator<Item = &Arc<User>> + '_ {
+        let users = self.users.range(after.unwrap_or_default()..=UserId(u64::MAX));
+        let shown = users.filter(move |(id, _)| Some(**id) != after && self.shows_user(**id));
         shown.map(|(_, user)| user)
     }
 

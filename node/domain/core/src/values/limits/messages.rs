@@ -61,6 +61,13 @@ pub const GATEWAYS: usize = 64;
 /// cluster could reach, and every message would still cost two entries in the log.
 pub const AT_ONCE: std::ops::RangeInclusive<u16> = 1..=1_000;
 
+/// The daily limits that a gateway can have. Beyond the upper bound, the entry that each message costs would matter.
+pub const DAILY_LIMIT: std::ops::RangeInclusive<u32> = 1..=10_000_000;
+
+/// The part of a daily limit that bulk messages leave free, as a divisor. Codes of the last 24 hours count too, so this is
+/// room for their growth, which a roll-out causes.
+pub const CODES_SHARE: u32 = 4;
+
 /// The longest turn at such a gateway, in ms: the longest attempt that can be configured (two minutes), and a margin
 /// for clocks that differ.
 pub const TURN_MS_MAX: u64 = 180_000;

@@ -210,7 +210,15 @@ impl Intruder {
             .tokens
             .push(Held::new("letter", CodeKind::Registration, Some(Capability::Mailbox)));
         self.layout.seen.add(Case::EmailedInvitation);
-        next.world.answer(line).starts_with("done").then_some(next)
+        let mut said = next.world.answer(line);
+        // Where the level allows it, the email first waits for a gateway's daily limit.
+        if next.world.answer("admin queue-invitation letter").starts_with("done") {
+            let expected = next.world.token("letter")?.revision.0;
+            said = next
+                .world
+                .answer(&format!("admin send-reminder letter expected={expected} lasts=86400s"));
+        }
+        said.starts_with("done").then_some(next)
     }
 
     /// Tries the emailed invitation on any victim.

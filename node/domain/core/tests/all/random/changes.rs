@@ -141,6 +141,7 @@ impl Dice<'_> {
                         priority: self.number() as u16,
                         adapter,
                         at_once: Some(at_once),
+                        daily_limit: (at_once > 1).then_some(4),
                         ..GatewaySettings::default()
                     })
                 }

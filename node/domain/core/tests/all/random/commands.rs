@@ -194,6 +194,11 @@ impl Dice<'_> {
                     lasts_ms: self.number().saturating_mul(5_000),
                 });
             }
+            if request.0[0].is_multiple_of(4) {
+                return Command::CountMessage(quorate_core::command::CountMessage {
+                    gateway: GatewayId(node.0),
+                });
+            }
             return Command::ReportMessage(ReportMessage {
                 request,
                 code: state.dispatch(request).map_or(CodeId(0), |dispatch| dispatch.code),

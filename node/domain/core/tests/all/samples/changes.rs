@@ -183,6 +183,11 @@ pub fn changes() -> Vec<Change> {
                 ceiling: None,
             },
         }),
+        Change::QueueInvitation(quorate_core::change::QueueInvitation {
+            token,
+            is_reminder: true,
+            failures: 2,
+        }),
         Change::SendReminder(SendReminder {
             token,
             expected: Revision(300),

@@ -409,6 +409,7 @@ pub fn commands() -> Vec<Command> {
                 request: 29,
             },
         }),
+        Command::CountMessage(quorate_core::command::CountMessage { gateway: GatewayId(17) }),
         Command::HoldTurn(HoldTurn {
             gateway: GatewayId(17),
             turn: 25,

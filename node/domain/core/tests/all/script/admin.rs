@@ -312,13 +312,25 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             expected: None,
             user: tokens::owner(words),
         }),
+        "queue-invitation" => Change::QueueInvitation(quorate_core::change::QueueInvitation {
+            token,
+            is_reminder: words.key("reminder").is_some(),
+            failures: 0,
+        }),
         "send-reminder" => Change::SendReminder(SendReminder {
             token,
             expected: expected.unwrap_or_default(),
             used: quorate_core::Used::Times {
                 uses: words.number("used", 0) as u32,
             },
-            secret: Sealed::from(vec![1]),
+            secret: match world
+                .state
+                .token(token)
+                .filter(|it| world.state.is_unsent_invitation(it))
+            {
+                Some(unsent) => unsent.secret.clone(),
+                None => Sealed::from(vec![1]),
+            },
             expires_ms: world.now_ms + duration_ms(&words.or("lasts", "3600s")),
         }),
         "lose-token" => Change::LoseToken(LoseToken { token, expected }),

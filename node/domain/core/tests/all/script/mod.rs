@@ -223,6 +223,7 @@ impl World {
             "isolation" => self.isolation(words),
             "maintain" => self.maintain(words),
             "notice" => self.notice(words),
+            "count-message" => self.count_message(words),
             "turn" => self.turn(words),
             "fold-groups" => self.fold_groups(words),
             "accounting" => self.accounting(words),

@@ -113,6 +113,17 @@ impl World {
         }));
     }
 
+    /// `count-message provider`: a gateway has accepted a message.
+    pub fn count_message(&mut self, words: &Words) {
+        let gateway = GatewayId(id(&words.plain[0]));
+        self.apply_and_say(&Command::CountMessage(quorate_core::command::CountMessage { gateway }));
+        let room = self
+            .state
+            .gateway(gateway)
+            .and_then(|it| self.state.bulk_room(it, self.now_ms));
+        self.say(format!("room for bulk messages: {room:?}"));
+    }
+
     /// The third code that is generated has the ID 3. Its digits are the ID times 111,111, so that codes differ in all
     /// places.
     fn make_code(&mut self, channel: Option<Channel>) -> NewCode {
@@ -154,6 +165,7 @@ pub fn gateway(words: &Words, name: Box<str>) -> GatewaySettings {
         priority: words.number("priority", 10) as u16,
         adapter: sealed(&words.or("settings", "settings")),
         at_once: words.parsed("at-once"),
+        daily_limit: words.parsed("daily-limit"),
         adapter_level: words.parsed("level").map(Level),
         outline: None,
         domains: words.list("domains", super::rules::domain),

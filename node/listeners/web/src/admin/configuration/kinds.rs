@@ -120,8 +120,11 @@ impl Declared for api::Gateway {
     const STAND_IN: Option<(&'static str, &'static str)> = Some(("settings.kind", "console"));
 
     fn adjust(site: &Site, gateway: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
-        // A new gateway without this setting would get its provider's limit.
+        // A new gateway without these settings would get its provider's limits.
         tree::set_if_absent(entry, "at_once", 0);
+        if site.replica.state().level().has(quorate_core::LevelRule::DailyLimits) {
+            tree::set_if_absent(entry, "daily_limit", 0);
+        }
         for path in site.administrator.configured.gateway_shown(gateway)?.secrets {
             mark_gateway_secret(&mut entry["settings"], &path);
         }
@@ -133,7 +136,7 @@ impl Declared for api::Gateway {
     }
 
     fn omitted(_: &Value) -> Omitted {
-        Omitted::kept(&["at_once", "channels", "settings"]).whole(&["settings"])
+        Omitted::kept(&["at_once", "channels", "daily_limit", "settings"]).whole(&["settings"])
     }
 }
 

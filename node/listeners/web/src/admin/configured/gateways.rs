@@ -33,6 +33,7 @@ impl Served for Gateway {
         set(&mut settings.name, asked.name);
         set(&mut settings.priority, asked.priority);
         set(&mut settings.at_once, asked.at_once.map(Some));
+        set(&mut settings.daily_limit, asked.daily_limit.map(Some));
         if let Some(texts) = asked.domains {
             let domains = BTreeSet::from_iter(texts.iter().map(|text| domain(site, text)));
             settings.domains = domains.into_iter().collect();
@@ -64,6 +65,10 @@ impl Served for Gateway {
             domains: Vec::from_iter(gateway.domains.iter().map(|it| state.domain_name(*it))),
             priority: gateway.priority,
             at_once: gateway.at_once,
+            daily_limit: gateway.daily_limit,
+            sent_in_last_day: gateway
+                .daily_limit
+                .map(|_| state.messages_by_hour(gateway.id, site.clock.now_ms()).sum()),
             enabled: gateway.enabled,
             settings,
             warnings: shown.warnings.into_iter().map(field_problem).collect(),

@@ -178,8 +178,8 @@ fn is_configuration(entry: &Entry) -> bool {
 /// it, or if the actor has a role today.
 fn is_by_staff(state: &State, entry: &Entry) -> bool {
     use ChangeKind::{
-        AnnounceEndDate, AnnounceIdleEnd, AssignToken, ChangeUser, InviteNewUser, SendReminder, SetEndDate, SetLocal,
-        SetPassword, SetUserAccess, WarnOfDeadline,
+        AnnounceEndDate, AnnounceIdleEnd, AssignToken, ChangeUser, InviteNewUser, QueueInvitation, SendReminder,
+        SetEndDate, SetLocal, SetPassword, SetUserAccess, WarnOfDeadline,
     };
     let kind = match entry {
         Entry::Changed(change) => Some(change.kind),
@@ -188,7 +188,7 @@ fn is_by_staff(state: &State, entry: &Entry) -> bool {
     match actor_of(entry) {
         Some(Actor::Root { .. }) => !matches!(
             kind,
-            Some(SendReminder | WarnOfDeadline | InviteNewUser | AnnounceEndDate | AnnounceIdleEnd)
+            Some(SendReminder | QueueInvitation | WarnOfDeadline | InviteNewUser | AnnounceEndDate | AnnounceIdleEnd)
         ),
         Some(Actor::ApiToken { .. } | Actor::Agent { .. }) => true,
         Some(Actor::Session { user, .. }) => {

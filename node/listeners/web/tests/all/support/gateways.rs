@@ -48,7 +48,14 @@ impl Notifier for TestGateways {
         NoGateways.preview(wording, purpose, channel, language)
     }
 
-    async fn send(&self, _: &[Arc<Gateway>], _: &CustomTemplates, message: &Message, _: Instant) -> Delivery {
+    async fn send(
+        &self,
+        _: &[Arc<Gateway>],
+        _: &[GatewayId],
+        _: &CustomTemplates,
+        message: &Message,
+        _: Instant,
+    ) -> Delivery {
         let report = if message.address.ends_with(MAIL_DOMAIN) {
             self.accepted.lock().push(message.clone());
             Report::Sent { gateway: None }
@@ -59,6 +66,7 @@ impl Notifier for TestGateways {
             report,
             attempts: 1,
             retry_after: None,
+            is_recipient_refused: false,
         }
     }
 

@@ -154,6 +154,7 @@ impl Node {
         let sessions = Arc::new(quorate_app::Sessions::new(&house, authenticator.clone()));
         let runtime = tokio::runtime::Handle::current();
         let mut deps = Deps {
+            staff: quorate_web::StaffPool::new(tokio::runtime::Handle::current()),
             identity_provider: Arc::new(quorate_app::federation::IdentityProvider::new(
                 &house,
                 sessions.clone(),

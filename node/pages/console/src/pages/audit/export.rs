@@ -3,18 +3,16 @@
 //! Both are sent while they are read. If a part cannot be read or the session ends, the download is aborted: a file
 //! that arrives is complete.
 
-use std::{io, ops::Range};
+use std::ops::Range;
 
-use axum::body::Bytes;
 use data_encoding::BASE64;
 use quorate_api::AuditHeads;
 use quorate_app::AuditFilter;
 use quorate_core::State;
 use quorate_core::audit::{AuditRecord, Difference, Entry, Value};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
-use quorate_ui::{protect, routes, words};
+use quorate_ui::{Download, protect, routes, words};
 use quorate_web::files::{TAR_END, tar_member};
-use tokio::sync::mpsc::{Sender, channel};
 
 use super::{events::Event, filters::Filters, newest, settings};
 use crate::prelude::*;
@@ -24,7 +22,7 @@ pub(super) async fn list(visit: Visit) -> Outcome {
     let filter = Filters::of(&visit).read(&visit)?;
     let end = visit.query.get("before").parse().unwrap_or(u64::MAX);
     let write = |to| write_list(visit, filter, 0..end, to);
-    Ok(stream("audit.csv", csv::MEDIA_TYPE, write))
+    Ok(Download::start("audit.csv", csv::MEDIA_TYPE, write))
 }
 
 pub(super) async fn heads(visit: Visit) -> Outcome {
@@ -36,7 +34,7 @@ pub(super) async fn heads(visit: Visit) -> Outcome {
 pub(super) async fn archive(visit: Visit) -> Outcome {
     let heads = visit.api(AUDIT_HEADS).call().await?;
     let write = |to| write_archive(visit, heads, to);
-    Ok(stream("audit.tar", "application/x-tar", write))
+    Ok(Download::start("audit.tar", "application/x-tar", write))
 }
 
 async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to: Download) -> Result<(), Refused> {
@@ -137,29 +135,4 @@ async fn write_archive(visit: Visit, heads: AuditHeads, to: Download) -> Result<
     let heads = serde_json::to_vec_pretty(&heads).map_err(Refused::internal)?;
     to.send(tar_member("audit/heads.json", now_s, &heads)).await?;
     to.send(TAR_END).await
-}
-
-/// A file on its way. One piece waits at most, so a slow browser slows the reading down.
-struct Download(Sender<io::Result<Bytes>>);
-
-impl Download {
-    async fn send(&self, piece: impl Into<Bytes>) -> Result<(), Refused> {
-        let sent = self.0.send(Ok(piece.into())).await;
-        sent.map_err(|_| ProblemKind::RequestTimeout.into())
-    }
-}
-
-fn stream<Writing>(name: &str, media_type: &'static str, write: impl FnOnce(Download) -> Writing) -> Response
-where
-    Writing: Future<Output = Result<(), Refused>> + Send + 'static,
-{
-    let (to, from) = channel(1);
-    let writing = write(Download(to.clone()));
-    tokio::spawn(async move {
-        if let Err(refused) = writing.await {
-            // If this fails too, the browser has left.
-            let _ = to.send(Err(io::Error::other(refused.title.clone()))).await;
-        }
-    });
-    protect::download(name, media_type, quorate_web::body_of_chunks(from))
 }

@@ -186,6 +186,7 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::CallerIdentified => t("Caller identified"),
         ChangeKind::WarnOfDeadline => t("Enrolment deadline emailed"),
         ChangeKind::DeadlineMissed => t("Login stopped after the enrolment deadline"),
+        ChangeKind::QueueInvitation => t("Invitation queued"),
         ChangeKind::SendReminder => t("Scheduled reminder"),
         ChangeKind::InviteNewUser => t("New user invited automatically"),
         ChangeKind::ConfirmCredentials => t("Credentials confirmed"),

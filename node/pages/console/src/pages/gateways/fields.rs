@@ -102,6 +102,12 @@ fn limits(exists: bool) -> Field {
         Field::number("at_once", t("Concurrent messages across all nodes"))
             .default_text(t("the provider’s limit, if it is known"))
             .if_empty(exists.then_some(0)),
+        Field::number("daily_limit", t("Messages in 24 hours"))
+            .default_text(t("the provider’s limit, if it is known"))
+            .if_empty(exists.then_some(0))
+            .hint(t(
+                "Bulk email waits once three quarters are used, so that codes still arrive.",
+            )),
         Field::number("settings.retries", t("Retries when unreachable")),
         Field::duration("settings.connect_timeout_ms", t("Connection timeout")),
         Field::duration("settings.timeout_ms", t("Response timeout")),

@@ -213,24 +213,37 @@ async fn export(visit: Visit, list: List) -> Outcome {
     download(&visit, list.name(), columns, sheet.rows.map(texts)).await
 }
 
-/// Sends rows as a file. For an admin, the audit log records which users they name.
+/// Sends rows as a file. For an admin, the audit log records which users a piece names before that piece is sent.
 pub(super) async fn download(
     visit: &Visit,
     name: &str,
     columns: Vec<Text>,
-    rows: impl Iterator<Item = (Vec<Text>, Option<UserId>)> + Send + 'static,
+    mut rows: impl Iterator<Item = FileRow> + Send + 'static,
 ) -> Outcome {
-    let reader = visit.reader.clone();
-    let write = move || {
-        let (mut file, mut users) = (csv::begin(columns, &reader), BTreeSet::new());
-        for (cells, user) in rows {
-            csv::translated_line(&mut file, cells, &reader);
-            users.extend(user);
+    // If the audit cannot be written at all, a page says why.
+    let first = csv::begin(columns, &visit.reader) + &next_piece(visit, &mut rows).await?;
+    let visit = visit.clone();
+    Ok(csv::in_pieces(name, async move |to| {
+        let mut piece = first;
+        while !piece.is_empty() {
+            to.send(piece).await?;
+            piece = next_piece(&visit, &mut rows).await?;
         }
-        (file, users)
-    };
-    let (file, users) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
+        Ok(())
+    }))
+}
+
+/// The cells of a row, and the user whom it names.
+type FileRow = (Vec<Text>, Option<UserId>);
+
+/// Empty after the last.
+async fn next_piece(visit: &Visit, rows: &mut (impl Iterator<Item = FileRow> + Send)) -> Result<String, Refused> {
+    let (mut piece, mut users) = (String::new(), BTreeSet::new());
+    for (cells, user) in rows.take(csv::PIECE_ROWS) {
+        csv::translated_line(&mut piece, cells, &visit.reader);
+        users.extend(user);
+    }
     let listings = &visit.services.administrator.listings;
     listings.export_list(visit.actor(), users).await?;
-    Ok(csv::download(name, file))
+    Ok(piece)
 }

@@ -70,6 +70,7 @@ pub(crate) fn fate(action: BulkAction, fate: RowOutcome, is_result: bool) -> Bad
         RowOutcome::Applied => Badge(Tone::Good, name(action).1),
         RowOutcome::Mailed if is_result => Badge(Tone::Good, t("Email sent")),
         RowOutcome::Mailed => Badge(Tone::Good, t("Code will be emailed")),
+        RowOutcome::Queued => Badge(Tone::Neutral, t("Email queued")),
         RowOutcome::MailUnconfirmed => by_hand(t("no message gateway confirmed the email")),
         RowOutcome::NoAddress => by_hand(t("no email address")),
         RowOutcome::AddressWaiting => by_hand(t("the new address is in its waiting period")),

@@ -133,7 +133,11 @@ fn factors(state: &State, user: &User, now_ms: u64) -> Cell {
 
 /// An invitation also ends with a sign-out, a restore or a changed address. One that was revoked expires at time 0.
 fn ended_invitation(state: &State, user: &User, now_ms: u64) -> Text {
-    let expires_ms = quorate_app::lists::open_invitation(state, user, now_ms).and_then(|code| code.expires_ms);
+    let code = quorate_app::lists::open_invitation(state, user, now_ms);
+    if code.is_some_and(|code| state.is_queued_invitation(code)) {
+        return t("Email queued");
+    }
+    let expires_ms = code.and_then(|code| code.expires_ms);
     match expires_ms.is_some_and(|expires_ms| (1..=now_ms).contains(&expires_ms)) {
         true => t("Invitation expired"),
         false => t("Invitation no longer valid"),

@@ -138,7 +138,7 @@ async fn export(visit: &Visit, user: UserId) -> Outcome {
     let note = is_partial.then(|| t("The audit log may have more logins."));
     let rows = logins.stories.iter().map(row);
     let table = Table::new([t("Time"), t("Result"), t("Details")], rows).omitting(note);
-    table.download("logins", &visit.reader).map_err(Refused::internal)
+    Ok(table.download("logins", &visit.reader))
 }
 
 pub(crate) async fn recent(

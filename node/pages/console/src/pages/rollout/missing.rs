@@ -1,7 +1,7 @@
 //! The users who still have to enrol: by day, and one by one.
 
 use quorate_analysis::rollout::MissingUser;
-use quorate_app::lists::FactorState;
+use quorate_app::lists::{FactorState, open_invitation};
 use quorate_app::{BulkAction, MissingFilter, RowOutcome, UserAction};
 use quorate_core::limits::DAY_MS;
 use quorate_core::{Deadline, State, User, plan};
@@ -53,7 +53,8 @@ pub(super) fn list(visit: &Visit, missing: &[Missing]) -> Card {
     let can_manage = visit.may(Permission::ManageUsers);
     let mut columns = vec![t("User"), t("Enrolment deadline"), t("Application"), t("Status")];
     columns.extend(can_manage.then_some(t("Actions")));
-    let table = Table::new(columns, rows.iter().filter_map(|it| row(visit, &state, it)));
+    let (rows, reader) = (Vec::from_iter(rows.iter().map(|it| **it)), visit.clone());
+    let table = Table::of(columns, rows, move |it| row(&reader, &state, it));
     let button = |label: Text, address: String| Link::new(label, address).class("button small");
     let turn = |label, page: usize| button(label, visit.query.with("page", page).at(PATH));
     let pager = Html::all([
@@ -108,12 +109,14 @@ fn row(visit: &Visit, state: &State, missing: &Missing) -> Option<[Html; 5]> {
 
 fn status(state: &State, user: &User, reach: RowOutcome, now_ms: u64) -> Badge {
     let is_invited = FactorState::ignoring_passkeys(state, user, now_ms) == FactorState::Invited;
+    let is_queued = open_invitation(state, user, now_ms).is_some_and(|it| state.is_queued_invitation(it));
     match user.deadline_notes().warning {
         _ if reach != RowOutcome::Mailed => Badge(Tone::Warning, users::why_unreachable(reach)),
         Some(last) => Badge(
             Tone::Neutral,
             t("Emailed on {date}").with("date", Text::Date(last.sent_ms)),
         ),
+        None if is_queued => Badge(Tone::Neutral, t("Email queued")),
         None if is_invited => Badge(Tone::Neutral, t("Invited")),
         None => Badge(Tone::Neutral, t("No open invitation")),
     }

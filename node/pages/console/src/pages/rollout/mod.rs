@@ -4,7 +4,7 @@ mod deadline;
 mod missing;
 
 use quorate_analysis::rollout::Cohort;
-use quorate_app::UserAction;
+use quorate_app::{EmailQueue, UserAction};
 use quorate_core::{ApplicationId, Deadline};
 
 use crate::groups;
@@ -34,12 +34,25 @@ async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
     if refused.is_some() {
         return visit.show(page.part(form));
     }
+    let emails = visit.services.administrator.bulk.email_queue(visit.actor()).await?;
+    let page = page.part(Html::all(emails.map(email_queue)));
     let days = Html::all(missing::days(&visit, &progress.missing));
     let summary = chart(&visit, &progress.cohorts).html().and(days).within("stack");
     let list = missing::list(&visit, &progress.missing)
         .within("rollout-users")
         .only_if(!progress.missing.is_empty());
     visit.show(page.part(summary.and(form).within("columns rollout-top")).part(list))
+}
+
+fn email_queue(queue: EmailQueue) -> Notice {
+    let waiting = t("Emails waiting: {n}. The last one is expected on {date}.")
+        .with("n", queue.waiting)
+        .with("date", Text::Time(queue.ends_ms));
+    if queue.too_late == 0 {
+        return Notice::new(Tone::Neutral, waiting);
+    }
+    let late = t("Users whose deadline comes before their first email: {n}. Postpone it, or add a message gateway.");
+    Notice::warning(late.with("n", queue.too_late)).part(waiting)
 }
 
 async fn form_card(visit: &Visit, refused: Option<&Refused>) -> Html {

@@ -74,7 +74,7 @@ async fn export(visit: &Visit) -> Outcome {
                 [t("Client"), t("Way in"), t("Role"), t("Users"), t("How to fix it")],
                 rows,
             );
-            return table.download("weakest", &visit.reader).map_err(Refused::internal);
+            return Ok(table.download("weakest", &visit.reader));
         }
     }
 }

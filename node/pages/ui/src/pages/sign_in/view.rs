@@ -344,6 +344,10 @@ fn for_code(
         false => t("Confirm your identity"),
     });
     let (lead, help) = match asked.sent_to.as_ref().filter(|_| asked.link.is_none()) {
+        Some(_) if asked.is_undeliverable => (
+            t("Choose another method, or ask your helpdesk for a temporary code."),
+            Help::Message,
+        ),
         Some(address) if asked.is_advance => (
             t("We sent it to {address} after your last sign-in.").with("address", address),
             Help::Message,
@@ -366,6 +370,7 @@ fn for_code(
     };
     let passkey = passkeys::sign_in_button(services, browser, door, &question.hidden.with("user", &question.user));
     let page = match asked.sent_to.as_ref().filter(|_| !asked.is_advance && !is_retry) {
+        _ if asked.is_undeliverable => page.part(Notice::bad(t("The message could not be sent."))),
         Some(_) => page.script("sent.js").part(Html::of(Unsent(words::unsent()))),
         None => page,
     };

@@ -90,6 +90,7 @@ pub fn sentence(refused: &Refused) -> Text {
             t("The disk is full on this node or on too many others. Use another node, or free up space.")
         }
         NoQuorum | NoVerdict => t("This node cannot reach a majority of the cluster. Try again, or use another node."),
+        Overloaded if refused.detail.is_some() => Text::Message(refused.message()),
         Overloaded => t("This node is overloaded, so nothing was changed. Try again in a moment."),
         OutcomeUnknown => t("The cluster did not answer in time. Check whether the change was made before you retry."),
         Internal => t("This node had an internal error. See its log for details, or try another node."),

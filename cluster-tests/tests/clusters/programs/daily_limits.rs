@@ -1,0 +1,68 @@
+//! A roll-out through a mailbox that takes only so many messages a day.
+
+use anyhow::{Result, ensure};
+use cluster_tests::users::{self, PASSWORD};
+use cluster_tests::{Cluster, limits, wait, with_cluster};
+use quorate_gateways::mail_server;
+use serde_json::json;
+
+const QUOTA: usize = 2_000;
+const USERS: usize = 2_500;
+
+#[test]
+fn invitations_leave_room_for_codes_and_the_rest_wait_visibly() {
+    with_cluster(1, |cluster| {
+        let server = mail_server(&["--quota", &QUOTA.to_string()], None);
+        let (node, api, hash) = (&cluster.nodes[0], cluster.api()?, users::password_hash());
+        prepare(cluster, server.port("port"))?;
+        node.cli(&format!("gateway set mail --daily-limit {QUOTA}"))?;
+        node.cli(&format!(
+            "application set {} --enrol registration-code",
+            users::APPLICATION
+        ))?;
+        let row = |it| json!({"user": {"name": format!("u{it}"), "mail": format!("u{it}@example.org"), "password_hash": hash}});
+        users::import_rows(&api, (0..USERS).map(row))?;
+
+        let said = node.cli("invitation send --everybody")?;
+        let (sent, queued) = (server.recorded().len(), said.matches("queued").count());
+        ensure!(
+            sent + queued == USERS && sent <= QUOTA * 3 / 4 + 16,
+            "{sent} sent, {queued} queued"
+        );
+        let status = node.cli("rollout status")?;
+        ensure!(status.contains("emails waiting, the last until about"), "{status}");
+
+        let prompt = prompt(cluster)?;
+        ensure!(
+            server.wait_for(sent + 1)[sent]["to"][0] == "alice@example.org",
+            "{prompt}"
+        );
+        Ok(())
+    });
+}
+
+#[test]
+fn a_mailbox_over_its_quota_is_down_and_no_prompt_claims_a_code() {
+    with_cluster(1, |cluster| {
+        let server = mail_server(&["--quota", "0"], None);
+        prepare(cluster, server.port("port"))?;
+        wait::until_ok("the gateway to be down", limits::READY, || {
+            let (prompt, listed) = (prompt(cluster)?, cluster.nodes[0].cli("gateway list")?);
+            ensure!(listed.contains("down") && prompt.contains("cannot"), "{listed}{prompt}");
+            Ok(())
+        })
+    });
+}
+
+fn prepare(cluster: &Cluster, port: u16) -> Result<()> {
+    let api = cluster.api()?;
+    api.add_mail_gateway(port)?;
+    cluster.nodes[0].cli("portal create register --url https://register.example.org")?;
+    api.add_user("alice")?;
+    let address = json!({"kind": "email", "address": "alice@example.org", "verified": true});
+    api.add_token("alice", &address).map(drop)
+}
+
+fn prompt(cluster: &Cluster) -> Result<String> {
+    Ok(cluster.gateway_login(0, "alice", PASSWORD, None)?.message)
+}

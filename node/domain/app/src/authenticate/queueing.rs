@@ -1,0 +1,95 @@
+//! How a login waits for slow work: in whose lane, for how long, and whether it goes first.
+
+use std::hash::BuildHasher;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_core::login::OpenedState;
+use quorate_core::{Client, Station, site_of};
+use quorate_queue::{Lane, LastCopy, Patience, Precedence, Source, Ticket};
+use tokio::time::Instant;
+
+use super::{AccessRequest, Authenticator, Login, WaitingNas, state_text};
+
+impl Authenticator {
+    /// Whether a request answers a challenge that has followed a verified factor. Overload drops others first.
+    #[must_use]
+    pub fn follows_verified_factor(&self, access: &AccessRequest) -> bool {
+        let Some(sealed) = access.state.as_deref().map(state_text::read) else {
+            return false;
+        };
+        self.is_verified(&self.open_state(&self.deps.state(), access, &sealed))
+    }
+
+    /// The ticket for work that a listener does itself, such as a TLS handshake.
+    pub fn ticket_of(
+        &self,
+        (client, sender): (&Client, IpAddr),
+        (user_name, station): (&[u8], Option<&[u8]>),
+        received: Instant,
+        nas: Option<Arc<dyn WaitingNas>>,
+    ) -> Ticket {
+        let lane = Lane {
+            client: client.id.0,
+            source: self.source(sender, station),
+            user: self.lanes.hash_one(user_name),
+        };
+        Ticket {
+            patience: Some(patience(client, received, nas)),
+            ..lane.into()
+        }
+    }
+
+    pub(super) fn ticket(&self, login: &Login) -> Ticket {
+        let is_verified = login.opened.as_ref().is_some_and(|it| self.is_verified(it));
+        Ticket {
+            lane: self.lane(login),
+            // A browser waits for as long as it takes.
+            patience: login
+                .seen_browser
+                .is_none()
+                .then(|| patience(&login.client, login.received, login.nas.clone())),
+            precedence: if is_verified {
+                Precedence::Verified
+            } else {
+                Precedence::New
+            },
+        }
+    }
+
+    pub(super) fn lane(&self, login: &Login) -> Lane {
+        let request = &login.request;
+        Lane {
+            client: request.client.0,
+            source: self.source(request.source, request.calling_station_id.as_deref()),
+            user: match &request.user {
+                Some(name) => self.lanes.hash_one(self.deps.state().meant(name)),
+                None => self.lanes.hash_one(&request.user_name),
+            },
+        }
+    }
+
+    fn source(&self, sender: IpAddr, station: Option<&[u8]>) -> Source {
+        match station.map(Station::read) {
+            Some(Station::Address(address)) => Source::Address(site_of(address)),
+            Some(_) | None => Source::Shared(self.lanes.hash_one((site_of(sender), station))),
+        }
+    }
+
+    fn is_verified(&self, opened: &OpenedState) -> bool {
+        let OpenedState::Conversation(conversation) = opened else {
+            return false;
+        };
+        // An old challenge proves nothing any more, and someone could have collected many.
+        conversation.user().is_some() && self.deps.now_ms() < conversation.expires_ms()
+    }
+}
+
+fn patience(client: &Client, received: Instant, nas: Option<Arc<dyn WaitingNas>>) -> Patience {
+    Patience {
+        heard: received,
+        timeout: Duration::from_millis(client.retry_timeout_ms.into()),
+        last_copy: nas.map(|nas| Arc::new(move || nas.last_copy()) as LastCopy),
+    }
+}
