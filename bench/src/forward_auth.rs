@@ -75,9 +75,10 @@ pub fn sign_in_all(cluster: &Cluster, users: &mut [Person]) -> Result<(Site, Vec
 pub fn beside_livez(cluster: &Cluster, site: &Site, checks: &[Vec<u8>], rounds: u8, lasts: Duration) -> Result<Table> {
     let probes = vec![Request::get("/livez").to_bytes(HOST); checks.len()];
     let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
-    rounds::compare(&["/livez", "pass check"], rounds, |side, _| {
+    let comparison = rounds::compare(&["/livez", "pass check"], rounds, |side, _| {
         runtime.block_on(measure(cluster, site, [&probes[..], checks][side], lasts))
-    })
+    })?;
+    Ok(comparison.table)
 }
 
 /// Repeats each request on its own connection, as fast as it is answered.

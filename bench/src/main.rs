@@ -1,14 +1,15 @@
 //! What Quorate does on this machine, beside what this machine can do at all.
 //!
-//! `login` drives RADIUS logins against one and three nodes; `gap` kills leaders under load; `overload` asks for three
-//! times what there is; `noise` floods a node with bad packets; `size` counts memory, disk and the time from start to
+//! `login` drives RADIUS logins against one and three nodes; `gap` kills leaders under load; `overload` asks for more
+//! than there is; `noise` floods a node with bad packets; `size` counts memory, disk and the time from start to
 //! ready as users grow; `audit` asks ten million records questions; `compare` does the same work with etcd, Galera and
 //! privacyIDEA in turn; `ldap` logs the people of a slapd in, and `sync` takes a hundred thousand of them over; `pages`
 //! times the console; `enrolments` goes through a portal's pages; `path` follows a lone login; `ceilings` measures the
 //! machine alone; `federation` requests tokens beside oidc-provider; `risk` evaluates the risk model; `radius` runs
 //! PEAP beside FreeRADIUS; `forward-auth` checks web passes; `endurance` looks for leaks under mixed load. `login`,
 //! `gap` and `compare` print the ceilings of the same run beside their figures, which vary from machine to machine.
-//! `commands` applies large commands to a state in memory, and `counts` counts what a login costs.
+//! `commands` applies large commands to a state in memory, and `counts` counts what a login costs. `exports` measures
+//! logins beside the heaviest work of staff, and `regression` fails if this program is slower than another.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -24,8 +25,8 @@ mod counts;
 mod directory;
 mod endurance;
 mod enrolments;
+mod exports;
 mod federation;
-mod flood;
 mod forward_auth;
 mod gap;
 mod generator;
@@ -37,6 +38,7 @@ mod pages;
 mod passwords;
 mod path;
 mod radius;
+mod regression;
 mod risk;
 mod rounds;
 mod site;
@@ -69,7 +71,11 @@ enum Work {
     Counts(counts::Options),
     /// Kill leaders under load, and measure how long nobody is let in
     Gap(gap::Options),
-    /// Three times what the cluster can do, for a minute, and what comes after
+    /// Counts and main rates beside those of another quorate program; fails on a loss beyond the noise
+    Regression(regression::Options),
+    /// Logins beside eight exports, and the cost of long lists at ten times the users
+    Exports,
+    /// Accepts in time against offered load, and after a backlog, beside FreeRADIUS
     Overload(overload::Options),
     /// Logins beside a flood of bad packets
     Noise(noise::Options),
@@ -117,6 +123,7 @@ impl Work {
                 true
             }
             Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) | Work::Counts(_) | Work::Train => true,
+            Work::Regression(_) | Work::Exports => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Risk(options) => options.rate,
             Work::Audit(_) | Work::Commands(_) | Work::Ceilings => false,
@@ -132,7 +139,9 @@ fn main() -> Result<()> {
     match arguments.work {
         Work::Login(options) => login::run(&options),
         Work::Path(options) => path::run(&options),
-        Work::Counts(options) => counts::run(&options),
+        Work::Counts(options) => counts::run(&options).map(drop),
+        Work::Regression(options) => regression::run(&options),
+        Work::Exports => exports::run(),
         Work::Gap(options) => gap::run(&options),
         Work::Overload(options) => overload::run(&options),
         Work::Noise(options) => noise::run(&options),

@@ -11,8 +11,21 @@ use crate::usage::Watch;
 /// The figures of one server in one round, each with its label and its number of decimals.
 pub type Figures = Vec<(&'static str, usize, f64)>;
 
+/// A loss counts if it is at least this large in all rounds but one. The median of seven rounds varies by less.
+const NOISE: f64 = 0.03;
+
+pub struct Comparison {
+    pub table: Table,
+    /// The rates and costs in which the last side is worse than another, beyond the noise.
+    pub losses: Vec<&'static str>,
+}
+
 /// Calls `measure` with each side and the number of each round, and returns the medians. Round 0 is a warm-up.
-pub fn compare(names: &[&str], rounds: u8, mut measure: impl FnMut(usize, u8) -> Result<Figures>) -> Result<Table> {
+pub fn compare(
+    names: &[&str],
+    rounds: u8,
+    mut measure: impl FnMut(usize, u8) -> Result<Figures>,
+) -> Result<Comparison> {
     let mut results = vec![Vec::<Figures>::new(); names.len()];
     for round in 0..=rounds {
         for turn in 0..names.len() {
@@ -21,7 +34,26 @@ pub fn compare(names: &[&str], rounds: u8, mut measure: impl FnMut(usize, u8) ->
             results[side].extend((round > 0).then_some(figures));
         }
     }
-    Ok(table(names, &results))
+    let (table, losses) = (table(names, &results), losses(&results));
+    Ok(Comparison { table, losses })
+}
+
+/// A label with "/s" names a rate, and one with "/login" a cost. Other figures and missing ones are never losses.
+fn losses(results: &[Vec<Figures>]) -> Vec<&'static str> {
+    let Some((own, others)) = results.split_last() else {
+        return Vec::new();
+    };
+    let is_lost = |row: usize, label: &str, other: &Vec<Figures>| {
+        let ratios = own.iter().zip(other).map(|(own, other)| own[row].2 / other[row].2);
+        let is_worse = |ratio: &f64| match label.contains("/s") {
+            true => *ratio < 1.0 - NOISE,
+            false => label.contains("/login") && *ratio > 1.0 + NOISE,
+        };
+        ratios.filter(is_worse).count() >= (own.len() - 1).max(1)
+    };
+    let rows = own.iter().take(1).flatten().enumerate();
+    let lost = rows.filter(|(row, (label, ..))| others.iter().any(|other| is_lost(*row, label, other)));
+    Vec::from_iter(lost.map(|(_, (label, ..))| *label))
 }
 
 /// The medians of each side's rounds, and the ratios of the last side to each of the others. NaN is shown as `?`.
@@ -96,12 +128,25 @@ mod tests {
     }
 
     #[test]
+    fn a_loss_counts_if_it_shows_in_all_rounds_but_one() {
+        let side =
+            |values: [f64; 5]| values.map(|it| vec![("logins/s", 0, it), ("calls/login", 0, it), ("p99", 0, it)]);
+        let lost = |values| losses(&[side([100.0; 5]).to_vec(), side(values).to_vec()]);
+        assert_eq!(lost([90.0, 90.0, 120.0, 90.0, 90.0]), ["logins/s"]);
+        assert_eq!(lost([110.0; 5]), ["calls/login"]);
+        for values in [[98.0; 5], [80.0, 80.0, 80.0, 100.0, 100.0], [f64::NAN; 5]] {
+            assert!(lost(values).is_empty());
+        }
+    }
+
+    #[test]
     fn the_sides_take_turns_to_start_and_the_warm_up_does_not_count() {
         let mut values = [99.0, 1.0, 30.0, 10.0, 20.0, 40.0].into_iter();
         let table = compare(&["a", "b"], 2, |_, _| Ok(vec![("rate", 0, values.next().unwrap())]));
         assert!(
             table
                 .unwrap()
+                .table
                 .markdown()
                 .ends_with("| rate | 15 | 35 | 2.500 | 2.000 to 3.000 |\n")
         );

@@ -38,20 +38,21 @@ const QUIET: Duration = Duration::from_millis(300);
 pub struct Options {
     /// Another quorate program to compare with; can be repeated
     #[arg(long, value_name = "FILE")]
-    baseline: Vec<PathBuf>,
+    pub baseline: Vec<PathBuf>,
     /// Logins in flight, one measurement each
     #[arg(long, value_delimiter = ',', default_value = "1,16,256", value_parser = value_parser!(u16).range(1..=4096))]
-    in_flight: Vec<u16>,
+    pub in_flight: Vec<u16>,
     /// Rounds, after one to warm up
     #[arg(long, default_value_t = 3, value_parser = value_parser!(u8).range(1..))]
-    rounds: u8,
+    pub rounds: u8,
     /// Users in each cluster, at least 20,000; fewer users mean longer waits for new codes
     #[arg(long, default_value_t = 50_000, value_parser = value_parser!(u32).range(20_000..))]
-    users: u32,
+    pub users: u32,
 }
 
-pub fn run(options: &Options) -> Result<()> {
-    let (mut names, mut sides) = (Vec::new(), Vec::new());
+/// Returns the figures in which this program is worse than a baseline.
+pub fn run(options: &Options) -> Result<Vec<String>> {
+    let (mut names, mut sides, mut losses) = (Vec::new(), Vec::new(), Vec::new());
     for program in options.baseline.iter().map(|it| Some(it.as_path())).chain([None]) {
         names.push(program.map_or("this program", |it| it.to_str().unwrap_or("baseline")));
         sides.push(Armed::start(program, 3, options.users as usize)?);
@@ -66,7 +67,8 @@ pub fn run(options: &Options) -> Result<()> {
             in_flight,
             logins: 2 * logins,
         };
-        rounds::compare(&names, options.rounds, |side, _| pass.time(&mut sides[side]))?.print();
+        let timed = rounds::compare(&names, options.rounds, |side, _| pass.time(&mut sides[side]))?;
+        timed.table.print();
         let pass = Pass { in_flight, logins };
         let counts = rounds::compare(&names, options.rounds, |side, round| {
             // The timed rounds were the warm-up.
@@ -81,10 +83,12 @@ pub fn run(options: &Options) -> Result<()> {
                 ("allocated bytes/login", 0, bytes),
                 ("system calls/login", 2, system_calls),
             ])
-        });
-        counts?.print();
+        })?;
+        counts.table.print();
+        let worse = timed.losses.iter().chain(&counts.losses);
+        losses.extend(worse.map(|it| format!("{it} with {in_flight} passcodes in flight")));
     }
-    Ok(())
+    Ok(losses)
 }
 
 struct Pass {

@@ -37,9 +37,6 @@ use crate::{
 const ONE_FACTOR: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 4));
 const ONE_FIELD: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 0, 5));
 
-/// [`PASSWORD`] as slapd stores it.
-const PASSWORD_HASH: &str = "{SSHA}vDPlYoWZtbBy2Hhvx45dcGZj9H5zYWx0";
-
 /// Connections are made in this time, which is not measured.
 const WARM_UP: Duration = Duration::from_secs(1);
 
@@ -121,11 +118,7 @@ pub fn run(options: &Options) -> Result<()> {
 impl Bench {
     fn open(people: &[Person]) -> Result<Self> {
         let mut office = Office::open()?;
-        let entry = |number| quorate_directories::person(&format!("p{number}"), "");
-        let ldif = String::from_iter((1..=people.len()).map(entry));
-        office
-            .slapd
-            .load(&ldif.replace(quorate_directories::PASSWORD, PASSWORD_HASH))?;
+        office.load_people(1..=people.len())?;
         let cluster = Cluster::on_loopback(3)?;
         let api = cluster.api()?;
         office.make_known(&api)?;

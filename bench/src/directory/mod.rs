@@ -24,6 +24,9 @@ const EVERYBODY: &str = "(&(objectClass=inetOrgPerson)(uid=*))";
 /// As long as a synchronisation may take before it is given up: the CLI waits so long.
 const PATIENCE: Duration = Duration::from_secs(840);
 
+/// The password of the tests' users, as slapd stores it.
+const PASSWORD_HASH: &str = "{SSHA}vDPlYoWZtbBy2Hhvx45dcGZj9H5zYWx0";
+
 pub struct Office {
     pub slapd: Slapd,
     authority: Authority,
@@ -33,6 +36,13 @@ impl Office {
     pub fn open() -> Result<Self> {
         let (authority, slapd) = Slapd::with_authority()?;
         Ok(Self { slapd, authority })
+    }
+
+    /// Adds the users `p1`, `p2` and so on, with the password of the tests' users.
+    pub fn load_people(&mut self, numbers: impl Iterator<Item = usize>) -> Result<()> {
+        let ldif = String::from_iter(numbers.map(|it| quorate_directories::person(&format!("p{it}"), "")));
+        self.slapd
+            .load(&ldif.replace(quorate_directories::PASSWORD, PASSWORD_HASH))
     }
 
     /// Makes the directory known to a cluster. Groups are not asked for: they are a search more, of whatever depth.

@@ -26,6 +26,10 @@ impl Visitor {
         Ok(())
     }
 
+    pub fn download(&mut self, path: &str) -> Result<String> {
+        self.0.get(path)?.text()
+    }
+
     /// A page of a session.
     pub fn fetch(&mut self, path: &str) -> Result<String> {
         let page = self.0.get(path)?.text()?;

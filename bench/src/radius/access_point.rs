@@ -41,9 +41,13 @@ pub enum Goal {
 impl AccessPoint<'_> {
     pub fn drive(&self, server: SocketAddr, in_flight: usize, goal: Goal) -> Result<Outcome> {
         let sockets = Sockets::open(SOURCE.into(), &[server], in_flight)?;
-        let mut slots = Vec::from_iter((0..in_flight).map(|_| None::<Conversation<'_>>));
+        let mut slots = Vec::from_iter((0..in_flight).map(|_| None::<Conversation>));
         let (started, mut outcome, mut replies) = (Instant::now(), Outcome::default(), Vec::new());
-        let mut identifiers = vec![0; in_flight];
+        let mut identifiers = vec![0_u8; in_flight];
+        let mut next_identifier = |socket: usize| {
+            identifiers[socket] = identifiers[socket].wrapping_add(1);
+            identifiers[socket]
+        };
         let wants_more = |sent| match goal {
             Goal::LogIn(lasts) => sent == 0 || started.elapsed() < lasts,
             Goal::Abandon(count) => sent < count,
@@ -53,7 +57,7 @@ impl AccessPoint<'_> {
                 if slot.is_none() && wants_more(outcome.sent) {
                     let supplicant = Supplicant::new(&self.tls, &self.users[outcome.sent % self.users.len()])?;
                     let device = self.device.unwrap_or_else(random::<6>);
-                    let conversation = slot.insert(Conversation::start(supplicant, device, &mut identifiers[socket])?);
+                    let conversation = slot.insert(Conversation::start(supplicant, device, next_identifier(socket))?);
                     sockets.send(socket, conversation.sent.datagram());
                     outcome.sent += 1;
                 }
@@ -66,7 +70,7 @@ impl AccessPoint<'_> {
             );
             for (socket, reply) in replies.drain(..) {
                 let conversation = slots[socket].as_mut().context("a reply arrived without a request")?;
-                if let Some(request) = conversation.advance(&reply, goal, &mut identifiers[socket])? {
+                if let Some(request) = conversation.advance(&reply, goal, next_identifier(socket))? {
                     sockets.send(socket, request);
                 } else {
                     outcome.accepted += 1;
@@ -81,19 +85,19 @@ impl AccessPoint<'_> {
     }
 }
 
-struct Conversation<'a> {
-    supplicant: Supplicant<'a>,
+pub struct Conversation {
+    supplicant: Supplicant,
     /// The attributes that every request has.
     template: Request,
-    sent: Sent,
+    pub sent: Sent,
     has_sent_hello: bool,
     started: Instant,
 }
 
-impl<'a> Conversation<'a> {
-    fn start(supplicant: Supplicant<'a>, device: [u8; 6], identifier: &mut u8) -> Result<Self> {
+impl Conversation {
+    pub fn start(supplicant: Supplicant, device: [u8; 6], identifier: u8) -> Result<Self> {
         let station = device.map(|byte| format!("{byte:02X}")).join("-");
-        let template = Request::access(supplicant.user)
+        let template = Request::access(&supplicant.user)
             .attribute(rfc2865::CALLING_STATION_ID_TYPE, station.as_bytes())
             .attribute(rfc2865::FRAMED_MTU_TYPE, &1_400u32.to_be_bytes());
         Ok(Self {
@@ -106,7 +110,7 @@ impl<'a> Conversation<'a> {
     }
 
     /// The next request, or none if the conversation has reached its goal.
-    fn advance(&mut self, reply: &[u8], goal: Goal, identifier: &mut u8) -> Result<Option<&[u8]>> {
+    pub fn advance(&mut self, reply: &[u8], goal: Goal, identifier: u8) -> Result<Option<&[u8]>> {
         let answer = self.sent.verify(reply, SECRET.as_bytes())?;
         match answer.code {
             ReplyCode::Challenge if self.has_sent_hello && matches!(goal, Goal::Abandon(_)) => Ok(None),
@@ -142,13 +146,11 @@ impl<'a> Conversation<'a> {
     }
 }
 
-/// Uses the next identifier of a socket.
-fn encode(request: Request, eap: &[u8], identifier: &mut u8) -> Result<Sent> {
-    *identifier = identifier.wrapping_add(1);
+fn encode(request: Request, eap: &[u8], identifier: u8) -> Result<Sent> {
     let request = eap
         .chunks(253)
         .fold(request, |it, part| it.attribute(rfc2869::EAP_MESSAGE_TYPE, part));
-    Ok(request.encode(*identifier, random(), SECRET.as_bytes())?)
+    Ok(request.encode(identifier, random(), SECRET.as_bytes())?)
 }
 
 fn joined(answer: &Answer, vendor: u32, number: u8) -> Vec<u8> {

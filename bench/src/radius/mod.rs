@@ -77,11 +77,11 @@ pub fn run(options: &Options) -> Result<()> {
         (peer.address, vec![peer.pid()]),
         (cluster.nodes[0].radius, usage::pids(&cluster)?),
     ];
-    let table = rounds::compare(&["FreeRADIUS", "Quorate"], options.rounds, |side, _| {
+    let comparison = rounds::compare(&["FreeRADIUS", "Quorate"], options.rounds, |side, _| {
         let (server, pids) = sides[side].clone();
         Ok(rounds::measure(pids, || access_point.drive(server, in_flight, Goal::LogIn(lasts)))?.0)
     })?;
-    table.print();
+    comparison.table.print();
     Ok(())
 }
 

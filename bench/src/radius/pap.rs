@@ -17,12 +17,12 @@ pub fn run(baseline: &Path, nodes: usize, rounds: u8) -> Result<()> {
         Armed::start(None, nodes, USERS)?,
     ];
     println!("Passcode-only PAP, {nodes} node(s), {} users:", whole(USERS as f64));
-    let table = rounds::compare(&["baseline", "this program"], rounds, |side, _| {
+    let comparison = rounds::compare(&["baseline", "this program"], rounds, |side, _| {
         let armed = &mut sides[side];
         armed.wait_for_codes(LOGINS_PER_ROUND);
         let magazine = Magazine::fill(&mut armed.people, &Secret::new(SECRET), LOGINS_PER_ROUND);
         armed.round(|armed| armed.fire_all(&magazine))
     })?;
-    table.print();
+    comparison.table.print();
     Ok(())
 }

@@ -50,18 +50,18 @@ pub fn tls_config(ca_pem: &str) -> Result<Arc<ClientConfig>> {
     Ok(config.into())
 }
 
-pub struct Supplicant<'a> {
-    pub user: &'a [u8],
+pub struct Supplicant {
+    pub user: Vec<u8>,
     tls: ClientConnection,
     /// The authenticator response of a server that knows the password.
     expected_proof: Option<String>,
     is_server_proven: bool,
 }
 
-impl<'a> Supplicant<'a> {
-    pub fn new(config: &Arc<ClientConfig>, user: &'a str) -> Result<Self> {
+impl Supplicant {
+    pub fn new(config: &Arc<ClientConfig>, user: &str) -> Result<Self> {
         Ok(Self {
-            user: user.as_bytes(),
+            user: user.into(),
             tls: ClientConnection::new(config.clone(), SERVER_NAME.try_into()?)?,
             expected_proof: None,
             is_server_proven: false,
@@ -70,7 +70,7 @@ impl<'a> Supplicant<'a> {
 
     /// The EAP packet that starts the conversation.
     pub fn identity(&self) -> Vec<u8> {
-        response(0, IDENTITY, self.user)
+        response(0, IDENTITY, &self.user)
     }
 
     /// Answers an EAP request. An answer without TLS data is an acknowledgement.
@@ -105,7 +105,7 @@ impl<'a> Supplicant<'a> {
             [REQUEST, identifier, _, _, EXTENSIONS, ..] if self.is_server_proven => {
                 Ok(response(*identifier, EXTENSIONS, &SUCCESS_TLV))
             }
-            [IDENTITY] | [REQUEST, _, _, _, IDENTITY] => Ok([&[IDENTITY], self.user].concat()),
+            [IDENTITY] | [REQUEST, _, _, _, IDENTITY] => Ok([&[IDENTITY], &self.user[..]].concat()),
             [MSCHAPV2, CHALLENGE, identifier, _, _, 16, value @ ..] if value.len() >= 16 => {
                 Ok(self.answer_challenge(*identifier, value[..16].try_into()?))
             }
@@ -124,13 +124,13 @@ impl<'a> Supplicant<'a> {
             authenticator_challenge,
             peer_challenge: random(),
             nt_response: [0; 24],
-            user_name: self.user.to_vec().into(),
+            user_name: self.user.clone().into(),
         };
         exchange.nt_response = hash.respond(exchange.challenge());
         self.expected_proof = exchange.verify(&hash).map(|success| success.message());
         let value = [&exchange.peer_challenge[..], &[0; 8], &exchange.nt_response, &[0]].concat();
         // The header is that of EAP, with the size of the value in place of the type.
-        let packet = response(identifier, value.len() as u8, &[&value, self.user].concat());
+        let packet = response(identifier, value.len() as u8, &[&value[..], &self.user].concat());
         [&[MSCHAPV2], &packet[..]].concat()
     }
 

@@ -23,7 +23,9 @@ pub fn run(users: usize, rounds: u8) -> Result<()> {
     enforce(&sides[1].cluster)?;
     println!("3 nodes, {} users. Passcode only:", whole(users as f64));
     // The warm-up gives every user a history.
-    compare(&SIDES, rounds, |side, round| with_passcodes(&mut sides[side], round))?.print();
+    compare(&SIDES, rounds, |side, round| with_passcodes(&mut sides[side], round))?
+        .table
+        .print();
     let rated = sides[1].cluster.nodes[0].metric("quorate_risk_logins_total")?;
     ensure!(rated > 0.0, "the policy has not rated any logins");
     println!("Password, then code:");
@@ -31,6 +33,7 @@ pub fn run(users: usize, rounds: u8) -> Result<()> {
     compare(&SIDES, rounds, |side, round| {
         with_passwords(&mut sides[side], round, rounds)
     })?
+    .table
     .print();
     Ok(())
 }

@@ -14,7 +14,8 @@ use anyhow::{Context, Result, bail, ensure};
 pub use quorate_sickness::{Dependency, Onset, Sickness};
 use serde_json::Value;
 
-use self::{memory::MemoryLimit, processor::ProcessorLimit};
+use self::memory::MemoryLimit;
+pub use self::processor::ProcessorLimit;
 use crate::{Cluster, Expect, Node, Person, crowd::Login, limits, process, relay::Conditions, wait};
 
 /// A node with a sickness. Limits on processor and memory end when this is dropped.

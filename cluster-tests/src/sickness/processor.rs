@@ -56,21 +56,21 @@ impl ProcessorLimit {
         })
     }
 
+    /// Gives these processes this part of a processor together, without the busy process.
+    pub fn sharing(pids: &[u32], processors: f64) -> Result<Self> {
+        let (limit, period_us) = (Self::create()?, 2 * RUNNING_US);
+        limit.allow(Some((period_us as f64 * processors) as u64), period_us)?;
+        pids.iter()
+            .try_for_each(|pid| limit.write("cgroup.procs", &pid.to_string()))?;
+        Ok(limit)
+    }
+
     /// From now on, the process waits this long after every 10 ms of running. From a second, it runs for less instead.
     pub fn set(&mut self, pid: Option<u32>, waiting_ms: u64) -> Result<()> {
         let cycle_us = RUNNING_US + 1_000 * waiting_ms;
         let period_us = cycle_us.min(LONGEST_PERIOD_US);
         let quota_us = (RUNNING_US * period_us / cycle_us).max(LEAST_QUOTA_US);
-        let quota = |unlimited: &str| match waiting_ms {
-            0 => unlimited.to_owned(),
-            _ => quota_us.to_string(),
-        };
-        if self.group.join("cpu.cfs_quota_us").exists() {
-            self.write("cpu.cfs_period_us", &period_us.to_string())?;
-            self.write("cpu.cfs_quota_us", &quota("-1"))?;
-        } else {
-            self.write("cpu.max", &format!("{} {period_us}", quota("max")))?;
-        }
+        self.allow((waiting_ms > 0).then_some(quota_us), period_us)?;
         if waiting_ms == 0 {
             self.rival = None;
         } else if self.rival.is_none() {
@@ -81,6 +81,15 @@ impl ProcessorLimit {
             )?);
         }
         pid.map_or(Ok(()), |pid| self.write("cgroup.procs", &pid.to_string()))
+    }
+
+    fn allow(&self, quota_us: Option<u64>, period_us: u64) -> Result<()> {
+        let quota = |unlimited: &str| quota_us.map_or(unlimited.to_owned(), |it| it.to_string());
+        if !self.group.join("cpu.cfs_quota_us").exists() {
+            return self.write("cpu.max", &format!("{} {period_us}", quota("max")));
+        }
+        self.write("cpu.cfs_period_us", &period_us.to_string())?;
+        self.write("cpu.cfs_quota_us", &quota("-1"))
     }
 
     fn write(&self, name: &str, value: &str) -> Result<()> {
