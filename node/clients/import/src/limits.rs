@@ -116,6 +116,9 @@ pub const NOTES: usize = 100;
 /// Bytes at the start of a file that are examined to detect its format.
 pub const DETECTED_BYTES: usize = 64 << 10;
 
+/// Users in one piece of a written file.
+pub const ROWS_PER_PIECE: usize = 500;
+
 /// Characters in a line of written LDIF (RFC 2849 note 10).
 pub const LDIF_LINE: usize = 76;
 

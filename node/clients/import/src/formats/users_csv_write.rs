@@ -1,5 +1,7 @@
 //! Writes users as CSV: without passwords, and with hashes only on request. Tokens are written as encrypted PSKC.
 
+use std::iter::once;
+
 use zeroize::Zeroizing;
 
 use crate::formats::{
@@ -8,6 +10,10 @@ use crate::formats::{
     model::{ImportedPassword, ImportedUser},
     spreadsheet::guarded,
 };
+use crate::limits;
+
+/// The room that is reserved for a row, because a buffer that grows leaves copies behind.
+const ROW_BYTES: usize = 160;
 
 /// Whether the file contains password hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,22 +27,32 @@ pub enum Hashes {
 /// Writes users, with a header, in UTF-8. Clear-text passwords are never written.
 #[must_use]
 pub fn users_csv(users: &[ImportedUser], hashes: Hashes) -> Zeroizing<String> {
-    let mut text = Zeroizing::new(String::with_capacity(64 + users.len() * 160));
-    text.push_str("name,domain,display_name,mail,mobile,language,groups,enabled");
+    let mut text = Zeroizing::new(String::with_capacity(64 + users.len() * ROW_BYTES));
+    users_csv_pieces(users, hashes).for_each(|piece| text.push_str(&piece));
+    text
+}
+
+/// The same file in pieces.
+pub fn users_csv_pieces(users: &[ImportedUser], hashes: Hashes) -> impl Iterator<Item = Zeroizing<String>> + Send {
+    let mut header = String::from("name,domain,display_name,mail,mobile,language,groups,enabled");
     if hashes == Hashes::Written {
-        text.push_str(",password_hash");
+        header.push_str(",password_hash");
     }
     let has_ends = users.iter().any(|user| user.ends_s.is_some());
-    text.push_str(if has_ends { ",account_ends\n" } else { "\n" });
-    for user in users {
-        push_user(&mut text, user, hashes);
-        if has_ends {
-            text.push(',');
-            text.extend(user.ends_s.and_then(date::format));
+    header.push_str(if has_ends { ",account_ends\n" } else { "\n" });
+    let rows = users.chunks(limits::ROWS_PER_PIECE).map(move |users| {
+        let mut text = Zeroizing::new(String::with_capacity(users.len() * ROW_BYTES));
+        for user in users {
+            push_user(&mut text, user, hashes);
+            if has_ends {
+                text.push(',');
+                text.extend(user.ends_s.and_then(date::format));
+            }
+            text.push('\n');
         }
-        text.push('\n');
-    }
-    text
+        text
+    });
+    once(header.into()).chain(rows)
 }
 
 fn push_user(text: &mut String, user: &ImportedUser, hashes: Hashes) {

@@ -11,7 +11,7 @@ mod write;
 
 use quorate_message::{FieldError, msg};
 
-pub use self::write::ldif;
+pub use self::write::{ldif, ldif_pieces};
 use self::{entry::Entries, group::Groups};
 use crate::formats::{
     error::ImportError,

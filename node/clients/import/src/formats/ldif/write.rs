@@ -18,34 +18,47 @@ use crate::limits;
 /// The uid of a user with a domain is `name@domain`.
 #[must_use]
 pub fn ldif(users: &[ImportedUser], base: &str) -> String {
-    let mut text = String::new();
-    let mut groups: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    ldif_pieces(users, base).collect()
+}
+
+/// The same file in pieces.
+pub fn ldif_pieces(users: &[ImportedUser], base: &str) -> impl Iterator<Item = String> + Send {
+    let name_of = move |user: &ImportedUser| format!("uid={},ou=people,{base}", dn::escape(&user.name.to_string()));
+    let people = users
+        .chunks(limits::ROWS_PER_PIECE)
+        .enumerate()
+        .map(move |(piece, users)| {
+            let mut text = String::new();
+            for (place, user) in users.iter().enumerate() {
+                if piece + place > 0 {
+                    text.push('\n');
+                }
+                push_person(&mut text, user, &name_of(user));
+            }
+            text
+        });
+    let mut groups: BTreeMap<&str, Vec<&ImportedUser>> = BTreeMap::new();
     for user in users {
-        let uid = user.name.to_string();
-        let name = format!("uid={},ou=people,{base}", dn::escape(&uid));
-        push_person(&mut text, user, &uid, &name);
         for group in &user.groups {
-            groups.entry(group).or_default().push(name.clone());
+            groups.entry(group).or_default().push(user);
         }
     }
-    for (group, members) in groups {
-        text.push('\n');
+    people.chain(groups.into_iter().map(move |(group, members)| {
+        let mut text = String::from("\n");
         push(&mut text, "dn", &format!("cn={},ou=groups,{base}", dn::escape(group)));
         push(&mut text, "objectClass", "groupOfNames");
         push(&mut text, "cn", group);
         for member in members {
-            push(&mut text, "member", &member);
+            push(&mut text, "member", &name_of(member));
         }
-    }
-    text
+        text
+    }))
 }
 
-fn push_person(text: &mut String, user: &ImportedUser, uid: &str, name: &str) {
+fn push_person(text: &mut String, user: &ImportedUser, name: &str) {
+    let uid = &user.name.to_string();
     let full_name = user.display_name.as_deref().unwrap_or(uid);
     let surname = full_name.rsplit(' ').next().unwrap_or(full_name);
-    if !text.is_empty() {
-        text.push('\n');
-    }
     push(text, "dn", name);
     push(text, "objectClass", "inetOrgPerson");
     push(text, "uid", uid);

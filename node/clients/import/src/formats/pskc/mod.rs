@@ -21,4 +21,4 @@ mod write;
 
 pub use self::key::shared_key;
 pub(crate) use self::read::read;
-pub use self::write::{Protection, PskcDocument, PskcWriteError, pskc};
+pub use self::write::{Protection, PskcDocument, PskcWriteError, PskcWriter, pskc};

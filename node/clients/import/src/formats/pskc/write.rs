@@ -54,29 +54,32 @@ pub fn pskc(
     protection: &Protection,
     entropy: &mut dyn FnMut(&mut [u8]),
 ) -> Result<PskcDocument, PskcWriteError> {
-    let mut writer = Writer::new(protection, entropy)?;
-    let mut left_out = Vec::new();
-    for (index, token) in tokens.iter().enumerate() {
-        if !writer.package(token, index, entropy) {
-            left_out.push(index);
-        }
-    }
-    writer.xml.push_str("</KeyContainer>\n");
-    Ok(PskcDocument {
-        xml: writer.xml,
-        left_out,
-    })
+    let mut writer = PskcWriter::new(protection, entropy)?;
+    let xml = writer.piece(tokens, entropy) + PskcWriter::END;
+    let left_out = writer.left_out;
+    Ok(PskcDocument { xml, left_out })
 }
 
-struct Writer {
+/// Writes the same document in pieces.
+pub struct PskcWriter {
+    /// What no piece has taken yet.
     xml: String,
     key: Zeroizing<Vec<u8>>,
     mac: Algorithm,
     mac_key: Zeroizing<Vec<u8>>,
+    next_index: usize,
+    left_out: Vec<usize>,
 }
 
-impl Writer {
-    fn new(protection: &Protection, entropy: &mut dyn FnMut(&mut [u8])) -> Result<Self, PskcWriteError> {
+impl PskcWriter {
+    /// What follows the last piece. There has to be at least one.
+    pub const END: &str = "</KeyContainer>\n";
+
+    /// Derives the key, which takes a moment.
+    ///
+    /// # Errors
+    /// [`PskcWriteError`] if the key or password cannot protect anything.
+    pub fn new(protection: &Protection, entropy: &mut dyn FnMut(&mut [u8])) -> Result<Self, PskcWriteError> {
         let mut xml = String::from(concat!(
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n",
             "<KeyContainer Version=\"1.0\" xmlns=\"urn:ietf:params:xml:ns:keyprov:pskc\"",
@@ -104,11 +107,29 @@ impl Writer {
         };
         let mut mac_key = Zeroizing::new(vec![0; mac_len]);
         entropy(&mut mac_key);
-        let mut writer = Self { xml, key, mac, mac_key };
+        let mut writer = Self {
+            xml,
+            key,
+            mac,
+            mac_key,
+            next_index: 0,
+            left_out: Vec::new(),
+        };
         let (_, encrypted) = writer.encrypted(&writer.mac_key.clone(), entropy);
         writer.xml +=
             &format!("  <MACMethod Algorithm=\"{mac_uri}\">\n    <MACKey>{encrypted}</MACKey>\n  </MACMethod>\n");
         Ok(writer)
+    }
+
+    /// The text of the next tokens.
+    pub fn piece(&mut self, tokens: &[ImportedToken], entropy: &mut dyn FnMut(&mut [u8])) -> String {
+        for token in tokens {
+            if !self.package(token, self.next_index, entropy) {
+                self.left_out.push(self.next_index);
+            }
+            self.next_index += 1;
+        }
+        std::mem::take(&mut self.xml)
     }
 
     /// Writes one token. Returns whether that was possible.

@@ -2,10 +2,11 @@
 //!
 //! Tokens leave only encrypted, because a download stays in a folder that many programs read.
 
+use axum::body::Bytes;
 use quorate_api::{ExportTokens, ExportUsers};
 use quorate_import::exported;
-use quorate_import::formats::{Hashes, Protection, ldif, pskc, shared_key, users_csv};
-use quorate_ui::protect;
+use quorate_import::formats::{Hashes, Protection, PskcWriter, ldif_pieces, shared_key, users_csv_pieces};
+use quorate_ui::Download;
 use zeroize::Zeroizing;
 
 use crate::prelude::*;
@@ -77,13 +78,21 @@ async fn users(visit: Visit) -> Outcome {
         true => Hashes::Written,
         false => Hashes::LeftOut,
     };
-    let write = move || match base {
-        Some(base) => ("users.ldif", Zeroizing::new(ldif(&users, &base))),
-        None => ("users.csv", users_csv(&users, hashes)),
-    };
-    let (name, file) = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)?;
-    let file = axum::body::Bytes::from_owner(file);
-    Ok(protect::download(name, "text/plain; charset=utf-8", file))
+    let name = if base.is_some() { "users.ldif" } else { "users.csv" };
+    Ok(Download::start(
+        name,
+        "text/plain; charset=utf-8",
+        move |to| async move {
+            let pieces: Box<dyn Iterator<Item = Bytes> + Send> = match &base {
+                Some(base) => Box::new(ldif_pieces(&users, base).map(Bytes::from)),
+                None => Box::new(users_csv_pieces(&users, hashes).map(Bytes::from_owner)),
+            };
+            for piece in pieces {
+                to.send(piece).await?;
+            }
+            Ok(())
+        },
+    ))
 }
 
 async fn tokens(visit: Visit) -> Outcome {
@@ -97,31 +106,40 @@ async fn tokens(visit: Visit) -> Outcome {
     if secret.is_empty() {
         return wrong("secret", t("Enter a password for the file."));
     }
-    let (mut tokens, state) = (Vec::new(), visit.state());
     let user = visit.form.has("user").then(|| visit.form.get("user").to_owned());
     let mut asked = ExportTokens { user, after: None };
-    loop {
-        let said = match visit.api(EXPORT_TOKENS).send(&asked).await {
-            Err(refused) if refused.kind == ProblemKind::NotFound && asked.user.is_some() => {
-                return wrong("user", t("No user has this name."));
-            }
-            said => said?,
-        };
-        for one in &said.tokens {
-            tokens.push(exported::token(one, &state.issuer()).ok_or(ProblemKind::Internal)?);
+    let mut said = match visit.api(EXPORT_TOKENS).send(&asked).await {
+        Err(refused) if refused.kind == ProblemKind::NotFound && asked.user.is_some() => {
+            return wrong("user", t("No user has this name."));
         }
-        asked.after = said.next;
-        if asked.after.is_none() {
-            break;
-        }
-    }
-    let write = move || {
-        let protection = key
-            .as_ref()
-            .map_or(Protection::Password(&secret), |key| Protection::Key(key));
-        let mut entropy = |bytes: &mut [u8]| getrandom::fill(bytes).expect("invariant: the system gives randomness");
-        pskc(&tokens, &protection, &mut entropy).map_err(Refused::internal)
+        said => said?,
     };
-    let file = tokio::task::spawn_blocking(write).await.map_err(Refused::internal)??;
-    Ok(protect::download("tokens.pskcxml", "application/pskc+xml", file.xml))
+    let protection = key
+        .as_ref()
+        .map_or(Protection::Password(&secret), |key| Protection::Key(key));
+    let mut writer = PskcWriter::new(&protection, &mut entropy).map_err(Refused::internal)?;
+    let state = visit.state();
+    Ok(Download::start(
+        "tokens.pskcxml",
+        "application/pskc+xml",
+        move |to| async move {
+            loop {
+                let mut tokens = Vec::new();
+                for one in &said.tokens {
+                    tokens.push(exported::token(one, &state.issuer()).ok_or(ProblemKind::Internal)?);
+                }
+                let piece = writer.piece(&tokens, &mut entropy);
+                to.send(piece).await?;
+                asked.after = said.next;
+                if asked.after.is_none() {
+                    return to.send(PskcWriter::END).await;
+                }
+                said = visit.api(EXPORT_TOKENS).send(&asked).await?;
+            }
+        },
+    ))
+}
+
+fn entropy(bytes: &mut [u8]) {
+    getrandom::fill(bytes).expect("invariant: the system gives randomness");
 }
