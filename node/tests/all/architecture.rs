@@ -230,6 +230,18 @@ fn pure_modules_use_only_pure_code_of_ours() {
     }
 }
 
+/// The tables of routes put staff on threads of their own. These routes bypass them, and run on the threads of logins.
+#[test]
+fn no_further_route_bypasses_the_staff_pool() {
+    let count = |folder: &str, call: &str| -> usize {
+        let lines = product_lines(folder);
+        lines.iter().map(|(_, line)| line.matches(call).count()).sum()
+    };
+    let advice = "nothing whose cost grows with the site may join them";
+    assert_eq!(count("node/listeners/web/src", ".route("), 13, "{advice}");
+    assert_eq!(count("node/pages/console/src", ".shared("), 7, "{advice}");
+}
+
 #[test]
 fn replicated_state_has_no_hash_order() {
     assert_never_named("node/domain/core/src", UNORDERED);

@@ -26,6 +26,7 @@ mod freshness;
 mod guard;
 mod health;
 mod in_process;
+mod kept;
 pub mod limits;
 mod metrics;
 mod oauth;

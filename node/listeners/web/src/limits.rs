@@ -111,6 +111,9 @@ pub(crate) const EXPORTS: usize = 2;
 /// Exports that collect their rows or are being sent. Each holds a list of the whole site.
 pub(crate) const EXPORTS_IN_MEMORY: usize = 8;
 
+/// One user's share of those, so that a browser that stops reading holds up no one else.
+pub(crate) const EXPORTS_PER_USER: usize = 2;
+
 /// How long another export waits for its turn. Load balancers close a request after 20 to 60 s of silence.
 pub(crate) const EXPORT_WAIT: Duration = Duration::from_secs(15);
 

@@ -5,32 +5,20 @@
 //!
 //! Exports also wait for a turn, because each holds a list of the whole site in memory.
 
-use std::sync::Arc;
+use std::collections::HashMap;
+use std::sync::{Arc, Weak};
 
-use axum::body::{Body, Bytes, HttpBody};
-use axum::http::header::CONTENT_LENGTH;
 use axum::response::Response;
-use http_body_util::BodyExt;
+use parking_lot::Mutex;
 use quorate_api::{Problem, ProblemKind};
+use quorate_core::UserId;
 use quorate_message::msg;
 use tokio::runtime::Handle;
-use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
 use crate::failure::Failure;
-use crate::limits;
-
-/// A part of an export, which keeps the export's place until it has been sent.
-struct Piece {
-    bytes: Bytes,
-    _place: Arc<OwnedSemaphorePermit>,
-}
-
-impl AsRef<[u8]> for Piece {
-    fn as_ref(&self) -> &[u8] {
-        &self.bytes
-    }
-}
+use crate::{kept, limits};
 
 /// A handle to those threads.
 #[derive(Clone)]
@@ -38,6 +26,7 @@ pub struct StaffPool {
     runtime: Handle,
     exports: Arc<Semaphore>,
     places: Arc<Semaphore>,
+    shares: Arc<Mutex<HashMap<UserId, Weak<Semaphore>>>>,
 }
 
 impl StaffPool {
@@ -48,6 +37,7 @@ impl StaffPool {
             runtime,
             exports: Arc::new(Semaphore::new(limits::EXPORTS)),
             places: Arc::new(Semaphore::new(limits::EXPORTS_IN_MEMORY)),
+            shares: Arc::default(),
         }
     }
 
@@ -68,15 +58,17 @@ impl StaffPool {
     /// It has had no turn within [`limits::EXPORT_WAIT`], or has panicked.
     pub async fn export<E: Send + 'static>(
         &self,
+        user: UserId,
         work: impl Future<Output = Result<Response, E>> + Send + 'static,
     ) -> Result<Result<Response, E>, Box<Problem>> {
-        let both = async {
+        let all = async {
             (
+                self.share_of(user).acquire_owned().await,
                 self.places.clone().acquire_owned().await,
                 self.exports.clone().acquire_owned().await,
             )
         };
-        let Ok((Ok(place), Ok(turn))) = timeout(limits::EXPORT_WAIT, both).await else {
+        let Ok((Ok(share), Ok(place), Ok(turn))) = timeout(limits::EXPORT_WAIT, all).await else {
             return Err(Failure::new(ProblemKind::Overloaded)
                 .detail(msg::exports_in_progress())
                 .problem);
@@ -86,21 +78,17 @@ impl StaffPool {
             Handle::current().block_on(work)
         });
         let exported = exported.await.map_err(panicked)?;
-        Ok(exported.map(|response| keeping(Arc::new(place), response)))
+        Ok(exported.map(|response| response.map(|body| kept::until_sent((share, place), body))))
     }
-}
 
-fn keeping(place: Arc<OwnedSemaphorePermit>, mut response: Response) -> Response {
-    if let Some(length) = response.body().size_hint().exact() {
-        response.headers_mut().insert(CONTENT_LENGTH, length.into());
+    fn share_of(&self, user: UserId) -> Arc<Semaphore> {
+        let mut shares = self.shares.lock();
+        shares.retain(|_, share| share.strong_count() > 0);
+        let share = shares.get(&user).and_then(Weak::upgrade);
+        let share = share.unwrap_or_else(|| Arc::new(Semaphore::new(limits::EXPORTS_PER_USER)));
+        shares.insert(user, Arc::downgrade(&share));
+        share
     }
-    let keep = move |bytes| {
-        Bytes::from_owner(Piece {
-            bytes,
-            _place: place.clone(),
-        })
-    };
-    response.map(|body| Body::new(body.map_frame(move |frame| frame.map_data(&keep))))
 }
 
 fn panicked(error: tokio::task::JoinError) -> Box<Problem> {
@@ -110,19 +98,25 @@ fn panicked(error: tokio::task::JoinError) -> Box<Problem> {
 
 #[cfg(test)]
 mod tests {
+    use axum::body::Body;
+    use http_body_util::BodyExt;
+
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn an_export_beyond_the_bound_is_told_why_and_pages_still_work() {
+    async fn an_export_beyond_a_bound_is_told_why_and_pages_still_work() {
         let pool = StaffPool::new(Handle::current());
-        let export = || pool.export(async { Ok::<_, ()>(Response::new(Body::from("rows"))) });
+        let export = |user| pool.export(UserId(user), async { Ok::<_, ()>(Response::new(Body::from("rows"))) });
         let mut unsent = Vec::new();
-        for _ in 0..limits::EXPORTS_IN_MEMORY {
-            unsent.push(export().await.unwrap().unwrap().into_body().frame().await);
+        for user in (1..).take(limits::EXPORTS_IN_MEMORY / limits::EXPORTS_PER_USER) {
+            for _ in 0..limits::EXPORTS_PER_USER {
+                unsent.push(export(user).await.unwrap().unwrap().into_body().frame().await);
+            }
+            assert!(export(user).await.is_err());
         }
-        assert_eq!(export().await.unwrap_err().message(), msg::exports_in_progress());
+        assert_eq!(export(99).await.unwrap_err().message(), msg::exports_in_progress());
         assert_eq!(pool.run(async { 1 }).await.unwrap(), 1);
         unsent.pop();
-        assert!(export().await.is_ok());
+        assert!(export(99).await.is_ok());
     }
 }

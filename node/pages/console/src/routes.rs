@@ -121,7 +121,7 @@ impl Routes {
     fn gated(mut self, path: &str, effect: Effect, permission: Permission, upload_bytes: usize, run: Boxed) -> Self {
         require_help(path);
         let (path, menu) = (path.to_owned(), self.menu);
-        let is_download = effect == Effect::Reveals || path.ends_with(".csv") || path.contains("/export");
+        let is_download = effect == Effect::Reveals || path.ends_with(".csv") || path.ends_with(".tar");
         #[cfg(test)]
         self.listed.push((path.clone(), effect, permission));
         self.steps.push(Box::new(move |table, console| {
@@ -147,11 +147,12 @@ fn for_console(handler: Boxed, console: &Arc<Console>, menu: &'static Menu, is_d
     let (console, handler) = (console.clone(), Arc::<dyn Handler<Visit>>::from(handler));
     Box::new(move |base: quorate_ui::Visit| {
         let (is_export, staff) = (is_download || base.is_export(), console.staff.clone());
+        let user = base.session.user.id;
         let (visit, handler) = (Visit::new(base, console.clone(), menu), handler.clone());
         let page = async move { handler.run(visit).await };
         async move {
             let ran = match is_export {
-                true => staff.export(page).await,
+                true => staff.export(user, page).await,
                 false => staff.run(page).await,
             };
             ran.map_err(Refused)?

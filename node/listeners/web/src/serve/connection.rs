@@ -4,10 +4,8 @@ use std::convert::Infallible;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::body::Body;
 use axum::extract::Request;
 use axum::http::{HeaderValue, header::STRICT_TRANSPORT_SECURITY};
-use http_body_util::BodyExt;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper::service::{Service, service_fn};
@@ -16,8 +14,8 @@ use hyper_util::service::TowerToHyperService;
 use tokio::io::{AsyncRead, AsyncWrite};
 
 use super::{Caller, Entrance, Stop, stopped};
-use crate::limits;
 use crate::peer::Peer;
+use crate::{kept, limits};
 
 /// Serves a connection until it ends. After `stop`, or when the connection is too old, only the current request is
 /// finished.
@@ -39,7 +37,7 @@ pub(super) async fn serve<T>(
             let mut response = response.await?;
             let header = strict_transport.map(|value| (STRICT_TRANSPORT_SECURITY, value));
             response.headers_mut().extend(header);
-            Ok::<_, Infallible>(response.map(|body| in_progress.until_end_of(body)))
+            Ok::<_, Infallible>(response.map(|body| kept::until_sent(in_progress, body)))
         }
     });
     let connection = http1::Builder::new()
@@ -70,16 +68,6 @@ pub(super) async fn serve<T>(
 
 /// Tells the connection's place when it is dropped.
 struct RequestInProgress(Option<Arc<Caller>>);
-
-impl RequestInProgress {
-    /// The same body, which keeps this alive. Unlike other adapters, `map_err` also keeps the body's length.
-    fn until_end_of(self, body: Body) -> Body {
-        Body::new(body.map_err(move |error| {
-            let _kept = &self;
-            error
-        }))
-    }
-}
 
 impl Drop for RequestInProgress {
     fn drop(&mut self) {
