@@ -20,14 +20,20 @@ fn invitations_leave_room_for_codes_and_the_rest_wait_visibly() {
             "application set {} --enrol registration-code",
             users::APPLICATION
         ))?;
-        let row = |it| json!({"user": {"name": format!("u{it}"), "mail": format!("u{it}@example.org"), "password_hash": hash}});
+        let row = |it| json!({"user": {"name": format!("u{it}"), "password_hash": hash}});
         users::import_rows(&api, (0..USERS).map(row))?;
+        // An imported address would count as a factor.
+        for number in 0..USERS {
+            let address = json!({"kind": "email", "address": format!("u{number}@example.org")});
+            api.add_token(&format!("u{number}"), &address)?;
+        }
 
         let said = node.cli("invitation send --everybody")?;
-        let (sent, queued) = (server.recorded().len(), said.matches("queued").count());
+        let is_queued = |line: &&str| line.starts_with('u') && line.contains("queued");
+        let (sent, queued) = (server.recorded().len(), said.lines().filter(is_queued).count());
         ensure!(
             sent + queued == USERS && sent <= QUOTA * 3 / 4 + 16,
-            "{sent} sent, {queued} queued"
+            "{sent} sent, {queued} queued: {said:.900}"
         );
         let status = node.cli("rollout status")?;
         ensure!(status.contains("emails waiting, the last until about"), "{status}");
@@ -46,11 +52,21 @@ fn a_mailbox_over_its_quota_is_down_and_no_prompt_claims_a_code() {
     with_cluster(1, |cluster| {
         let server = mail_server(&["--quota", "0"], None);
         prepare(cluster, server.port("port"))?;
+        let node = &cluster.nodes[0];
         wait::until_ok("the gateway to be down", limits::READY, || {
-            let (prompt, listed) = (prompt(cluster)?, cluster.nodes[0].cli("gateway list")?);
-            ensure!(listed.contains("down") && prompt.contains("cannot"), "{listed}{prompt}");
+            let (prompt, listed) = (prompt(cluster)?, node.cli("gateway list")?);
+            ensure!(
+                listed.contains("5.4.5") && prompt.contains("cannot"),
+                "{listed}{prompt}"
+            );
             Ok(())
-        })
+        })?;
+        ensure!(
+            node.metrics()?
+                .lines()
+                .any(|it| it.starts_with("quorate_gateway_up{") && it.ends_with(" 0"))
+        );
+        Ok(())
     });
 }
 

@@ -6,6 +6,7 @@ use quorate_core::limits::HOUR_MS;
 use quorate_core::{Actor, Channel, Gateway, State, TokenId, UserId};
 
 use super::{BulkActions, new_users, queued, reminders, rollout};
+use crate::users::courier::outbox::bulk_notices;
 use crate::{AdminError, limits};
 
 #[derive(Debug, Clone, Copy)]
@@ -120,11 +121,16 @@ struct Budget {
 
 impl Budget {
     fn of(state: &State, gateway: &Gateway, now_ms: u64) -> Option<Self> {
-        Some(Self {
+        let mut budget = Self {
             most: gateway.bulk_budget()?,
             by_hour: state.messages_by_hour(gateway.id, now_ms).collect(),
             last_ms: now_ms,
-        })
+        };
+        // Their addresses are sealed, so any of them may need this gateway.
+        for _ in 0..bulk_notices(state) {
+            budget.take(budget.next_ms(now_ms, 0));
+        }
+        Some(budget)
     }
 
     /// When it has room for a message, from this time on.

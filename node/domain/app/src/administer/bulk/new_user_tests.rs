@@ -75,6 +75,25 @@ async fn many_new_users_are_invited_in_rounds() {
     }
 }
 
+#[tokio::test(start_paused = true)]
+async fn new_users_without_a_mailbox_delay_no_one_and_are_tried_again() {
+    let world = with_gateway().await;
+    let office = office(&world).await;
+    hire(&world, "olga");
+    synchronise(&world, &office).await;
+    (0..5).for_each(|number| hire(&world, &format!("unknown{number}")));
+    synchronise(&world, &office).await;
+    for _hour in 0..2 {
+        let pause = world.admin.bulk.send_due().await.unwrap();
+        assert_eq!(
+            (world.letters.take().await.len(), pause),
+            (5, Some(limits::REMINDER_PAUSE))
+        );
+        assert!(invited(&world).await.is_empty());
+        world.clock.advance_ms(3_601_000);
+    }
+}
+
 #[tokio::test]
 async fn a_sign_in_sends_one_invitation_at_a_time_if_the_policy_allows_it() {
     let world = with_gateway().await;

@@ -3,7 +3,7 @@
 //! The replicated state says who is waiting, so any leader continues where another has stopped. A user whom no email
 //! can reach gets no code, because no one would hand it over, and keeps waiting.
 //!
-//! Caveat: an invitation whose email fails, or whose node stops before it is sent, is followed only by its reminders.
+//! Caveat: an invitation whose node stops before it is sent is followed only by its reminders.
 
 use std::sync::Arc;
 
@@ -48,11 +48,14 @@ impl BulkActions {
             return Ok(None);
         };
         let deadline_ms = deadlines.of(&state, user, now_ms);
-        let (changes, email) = self.automatic_invitation(&state, user, deadline_ms, now_ms)?;
+        let token = TokenId(self.submitter.random_id());
+        let (changes, email) = self.automatic_invitation(&state, user, token, deadline_ms, now_ms)?;
         if !self.submitter.courier.has_room_for(&email, 0) {
             return Ok(None);
         }
-        self.record_and_send(changes, email).await
+        let delivery = self.record_and_send(changes, email).await?;
+        self.queue_if_failed(delivery, token, false, 0).await?;
+        Ok(delivery)
     }
 
     /// Emails an invitation if the policy allows it. The caller has verified the user's password. Returns whether a
@@ -68,7 +71,8 @@ impl BulkActions {
         let deadline_ms = plan::deadline_ms(&state, user, now_ms);
         // The user is waiting for it, so it is no bulk email.
         let sent = async {
-            let (changes, email) = self.automatic_invitation(&state, user, deadline_ms, now_ms)?;
+            let token = TokenId(self.submitter.random_id());
+            let (changes, email) = self.automatic_invitation(&state, user, token, deadline_ms, now_ms)?;
             let is_recorded = self.record(changes).await?;
             Ok(is_recorded && matches!(self.submitter.courier.clone().invite(email).await, Report::Sent { .. }))
         };
@@ -82,10 +86,11 @@ impl BulkActions {
         &self,
         state: &State,
         user: &User,
+        token: TokenId,
         deadline_ms: Option<u64>,
         now_ms: u64,
     ) -> Result<(Vec<Change>, Message), AdminError> {
-        let registration = Registration::random(&self.submitter, TokenId(self.submitter.random_id()));
+        let registration = Registration::random(&self.submitter, token);
         let email = registration.email(&Route::of(state, user, &[], now_ms), deadline_ms, false)?;
         let code = registration.create(user.id, Some(&email));
         Ok((vec![Change::InviteNewUser(InviteNewUser { code })], email))

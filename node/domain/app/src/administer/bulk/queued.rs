@@ -6,7 +6,7 @@
 use quorate_analysis::rollout::Deadlines;
 use quorate_core::change::{QueueInvitation, SendReminder};
 use quorate_core::limits::HOUR_MS;
-use quorate_core::{Change, Invitation, Report, State, Token, TokenId, UserId};
+use quorate_core::{Change, Invitation, LevelRule, Report, State, Token, TokenId, UserId};
 
 use super::due::{DueEmail, EmailKind, Rank};
 use super::registration::Registration;
@@ -74,17 +74,29 @@ impl BulkActions {
             expires_ms: registration.expires_ms,
         });
         let delivery = self.record_and_send(vec![change], email).await?;
-        // A refused recipient is tried again too: a gateway that refuses everyone often blames the recipient.
-        if delivery.is_some_and(|it| it.report == Report::Failed) && failures < limits::INVITATION_RETRIES {
-            let (token, failures) = (token.id, failures + 1);
-            let again = vec![Change::QueueInvitation(QueueInvitation {
+        self.queue_if_failed(delivery, token.id, is_reminder, failures).await?;
+        Ok(delivery)
+    }
+
+    /// A refused recipient is tried again too: a gateway that refuses everyone often blames the recipient.
+    pub(super) async fn queue_if_failed(
+        &self,
+        delivery: Option<Delivery>,
+        token: TokenId,
+        is_reminder: bool,
+        earlier_failures: u8,
+    ) -> Result<(), AdminError> {
+        let has_queue = self.submitter.state().level() >= LevelRule::DailyLimits.level();
+        let has_failed = delivery.is_some_and(|it| it.report == Report::Failed);
+        if has_queue && has_failed && earlier_failures < limits::INVITATION_RETRIES {
+            let again = QueueInvitation {
                 token,
                 is_reminder,
-                failures,
-            })];
-            self.record(again).await?;
+                failures: earlier_failures + 1,
+            };
+            self.record(vec![Change::QueueInvitation(again)]).await?;
         }
-        Ok(delivery)
+        Ok(())
     }
 }
 

@@ -4,13 +4,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_analysis::rollout::Deadlines;
-use quorate_core::{Actor, Change, Report, Revision, State};
+use quorate_core::{Actor, Change, Gateway, Report, Revision, State};
 use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::due::{self, DueEmail, EmailKind, Rank};
 use super::{BulkActions, rollout};
 use crate::cluster::jobs;
+use crate::users::courier::outbox::bulk_notices;
 use crate::{AdminError, Delivery, Message, limits};
 
 pub(super) const THIS_NODE: Actor = Actor::Root { uid: 0 };
@@ -74,26 +75,15 @@ impl BulkActions {
                 continue;
             }
             tracing::warn!(?email, "no message gateway confirmed a scheduled email");
-            failures += usize::from(self.suggests_pause(email, delivery));
+            // A queued email that has failed before has its own pause, and uses nothing up.
+            let is_retry = matches!(email.kind, EmailKind::Queued(_)) && email.rank == Rank::Retry;
+            failures += usize::from(!is_retry && !delivery.is_recipient_refused);
             if failures == limits::REMINDER_FAILURES {
                 jobs::fail(msg::scheduled_emails_paused());
                 return Ok(Some(limits::REMINDER_BACKOFF));
             }
         }
         Ok(is_any_due.then_some(limits::REMINDER_PAUSE))
-    }
-
-    fn suggests_pause(&self, email: DueEmail, failed: Delivery) -> bool {
-        match email.kind {
-            // It has its own pause, and uses nothing up.
-            EmailKind::Queued(_) if email.rank == Rank::Retry => false,
-            // These are never repeated, and a gateway that refuses everyone often blames each recipient.
-            EmailKind::NewUser | EmailKind::Reminder(_) if failed.is_recipient_refused => {
-                let state = self.submitter.state();
-                due::gateways_of(&state, email.user).all(|it| !self.submitter.courier.is_well(it))
-            }
-            _ => !failed.is_recipient_refused,
-        }
     }
 
     /// Sends a bulk email if the log accepts the changes, which it does for only one of two leaders.
@@ -121,12 +111,14 @@ impl BulkActions {
 
 /// The first emails for which a gateway has room, and whether any is due at all.
 fn next_round(state: &Arc<State>, now_ms: u64) -> (Vec<DueEmail>, bool) {
-    let full = Vec::from_iter(
+    // Notices go first, because they expire.
+    let reserved = bulk_notices(state);
+    let is_full = |gateway: &Gateway| {
         state
-            .gateways()
-            .filter(|it| state.bulk_room(it, now_ms) == Some(0))
-            .map(|it| it.id),
-    );
+            .bulk_room(gateway, now_ms)
+            .is_some_and(|room| room as usize <= reserved)
+    };
+    let full = Vec::from_iter(state.gateways().filter(|it| is_full(it)).map(|it| it.id));
     let has_room = |email: &&DueEmail| due::gateways_of(state, email.user).any(|it| !full.contains(&it.id));
     let due = due::all(state, now_ms);
     let round = due.iter().filter(has_room).take(limits::REMINDERS_PER_ROUND);

@@ -40,10 +40,6 @@ impl Courier {
             .await
     }
 
-    pub(crate) fn is_well(&self, gateway: &Gateway) -> bool {
-        self.deps.notifier.standing(gateway).well
-    }
-
     pub(super) async fn count(&self, report: Report) {
         let Report::Sent { gateway: Some(gateway) } = report else {
             return;

@@ -12,7 +12,7 @@ mod budget;
 pub(crate) mod links;
 mod new_places;
 mod notices;
-mod outbox;
+pub(crate) mod outbox;
 pub(crate) mod turns;
 
 use std::sync::Arc;

@@ -86,9 +86,6 @@ impl Courier {
         if self.deps.replica.leader_id() != Some(self.deps.node) || self.deps.keys.is_empty() {
             return None;
         }
-        if is_bulk(id) && self.open_notice(id).is_some_and(|it| !self.has_room_for(&it, 0)) {
-            return Some(limits::NOTICE_PAUSE);
-        }
         // A new leader may not know yet that the previous one has sent it.
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
         self.deps.replica.barrier(deadline).await.ok()?;
@@ -97,6 +94,10 @@ impl Courier {
         let pause = Backoff::new(limits::NOTICE_RETRY_MIN, limits::NOTICE_RETRY_MAX).after(previous);
         retries.insert(id, (Instant::now() + pause, pause));
         let message = self.open_notice(id)?;
+        if is_bulk(id) && !self.has_room_for(&message, 0) {
+            log_unsent(&message, "it waits for a gateway's daily limit");
+            return Some(limits::NOTICE_PAUSE);
+        }
         let report = match is_bulk(id) {
             true => self.clone().send_bulk(message.clone()).await.report,
             false => self.clone().invite(message.clone()).await,
@@ -181,6 +182,11 @@ fn next_due(state: &State, retries: &mut Retries) -> Option<(CodeId, bool)> {
         false => due.min_by_key(|id| is_bulk(*id)),
     };
     Some((next?, is_paced))
+}
+
+/// How many notices wait for the daily limits of the gateways, or soon will.
+pub(crate) fn bulk_notices(state: &State) -> usize {
+    state.notices().filter(|id| is_bulk(*id)).count()
 }
 
 /// The last bit of the ID says so, because the content is sealed. In the notices of earlier releases, it is random.
