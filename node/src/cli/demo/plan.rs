@@ -52,7 +52,7 @@ const SOCKET_PATH_MAX_BYTES: usize = 107;
 /// The demo's directory, locked by the process that runs the demo.
 pub struct Home {
     path: PathBuf,
-    _lock: File,
+    lock: File,
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -89,6 +89,13 @@ pub struct NodePlan {
     pub made: bool,
 }
 
+impl Drop for Home {
+    /// Closing the file would not be enough while a child process that is just starting has a copy of it.
+    fn drop(&mut self) {
+        let _ = flock(&self.lock, FlockOperation::Unlock);
+    }
+}
+
 impl Home {
     /// Opens or creates the directory, and locks it.
     pub fn open(dir: Option<PathBuf>, fresh: bool) -> Done<Home> {
@@ -103,7 +110,7 @@ impl Home {
             let failure = Failure::refused(format!("a demo is already running in {}", path.display()));
             return Err(failure.advise("stop it, or use another directory: --dir DIR"));
         }
-        let home = Home { path, _lock: lock };
+        let home = Home { path, lock };
         if fresh {
             home.empty()?;
         }
@@ -114,7 +121,7 @@ impl Home {
     pub fn of_running_demo(dir: Option<PathBuf>) -> Done<Home> {
         let path = dir.unwrap_or_else(default_dir);
         match File::open(path.join("demo.lock")) {
-            Ok(lock) if flock(&lock, FlockOperation::NonBlockingLockShared).is_err() => Ok(Home { path, _lock: lock }),
+            Ok(lock) if flock(&lock, FlockOperation::NonBlockingLockShared).is_err() => Ok(Home { path, lock }),
             _ => {
                 let failure = Failure::refused(format!("no demo is running in {}", path.display()));
                 Err(failure.advise("start one with quorate demo, or name its directory: --dir DIR"))
