@@ -176,8 +176,9 @@ fn phone_and_message(stage: &mut Stage) -> Result<()> {
     // The phone was chosen last, so it is asked at once.
     stage.click("Use another method")?;
     stage.click("Send a code to")?;
-    stage.see("We sent it to")?;
-    stage.inspect_layout("sign-in-sent")?;
+    // There is no message gateway.
+    stage.see("The message could not be sent")?;
+    stage.inspect_layout("sign-in-unsent")?;
     stage.click("Send a push request")?;
     stage.inspect_layout("sign-in-phone")?;
     phone(&["approve", &stage.texts(".phone-number")?.concat()])?;

@@ -86,6 +86,7 @@ fn silent_number(portal: &mut Portal) -> Result<()> {
     portal.look("portal-sign-in-unsent")?;
     portal.click(&choices[1])?;
     let code = portal.inbox.next(mailbox)?.code()?;
+    portal.see("We sent it to")?;
     portal.lacks("could not be sent")?;
     portal.kill_a_node()?;
     answer(portal, "Code", &code)?;

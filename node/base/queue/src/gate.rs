@@ -32,6 +32,18 @@ pub fn on_behalf_of<F: Future>(ticket: Ticket, work: F) -> impl Future<Output = 
     REQUESTER.scope(Requester { ticket, passed, waited }, work)
 }
 
+/// The same for the work of another node, where its login has [waited](Turn::waited) for this long.
+pub fn on_behalf_of_node<F: Future>(node: u64, waited: Duration, work: F) -> impl Future<Output = F::Output> {
+    let lane = Lane {
+        client: !node,
+        ..Lane::ADMINISTRATION
+    };
+    on_behalf_of(lane.into(), async move {
+        REQUESTER.with(|requester| requester.waited.set(waited));
+        work.await
+    })
+}
+
 /// Limits running and waiting work.
 pub struct Gate(Arc<Mutex<State>>);
 
@@ -41,6 +53,7 @@ struct State {
     width: usize,
     running: usize,
     narrowed: Option<Instant>,
+    resized: Option<Instant>,
     refused: u64,
 }
 
@@ -52,9 +65,15 @@ pub struct Turn {
     began: Option<Instant>,
     patience: Option<Patience>,
     waited: Duration,
+    is_server_swamped: bool,
 }
 
 impl Turn {
+    /// The server had no time for this work, although it answers others. The gate narrows.
+    pub fn note_swamped_server(&mut self) {
+        self.is_server_swamped = true;
+    }
+
     /// How long the login has waited for this turn and for its earlier ones.
     #[must_use]
     pub fn waited(&self) -> Duration {
@@ -94,6 +113,7 @@ impl Gate {
             widths,
             running: 0,
             narrowed: None,
+            resized: None,
             refused: 0,
         })))
     }
@@ -191,6 +211,7 @@ fn grant_turns(gate: &Arc<Mutex<State>>) {
             began: None,
             patience: None,
             waited: Duration::ZERO,
+            is_server_swamped: false,
         });
     }
 }
@@ -198,19 +219,24 @@ fn grant_turns(gate: &Arc<Mutex<State>>) {
 impl Drop for Turn {
     fn drop(&mut self) {
         let now = Instant::now();
-        let is_late = self
-            .patience
-            .as_mut()
-            .is_some_and(|it| it.has_waited_for(it.timeout, now));
+        let is_late = self.is_server_swamped
+            || self
+                .patience
+                .as_mut()
+                .is_some_and(|it| it.has_waited_for(it.timeout, now));
         let mut state = self.gate.lock();
         state.queue.done(self.user, self.began.map(|began| now - began));
         match self.began {
             // Work from before the last narrowing says nothing about the present width.
             Some(began) if is_late && state.narrowed.is_none_or(|at| at <= began) => {
                 state.width = (state.running / NARROWING).min(state.width).max(*state.widths.start());
-                state.narrowed = Some(now);
+                (state.narrowed, state.resized) = (Some(now), Some(now));
             }
-            Some(began) if now - began < QUICK_WORK => state.width = (state.width + 1).min(*state.widths.end()),
+            // By one in each round, because each further place may cost the server new connections.
+            Some(began) if now - began < QUICK_WORK && state.resized.is_none_or(|at| at <= began) => {
+                state.width = (state.width + 1).min(*state.widths.end());
+                state.resized = Some(now);
+            }
             Some(_) | None => {}
         }
         state.running -= 1;
@@ -263,6 +289,31 @@ mod tests {
         assert_eq!(second_turn.await, (Some(NoTurn::TimedOut), true));
         let load = gate.load();
         assert_eq!((load.working, load.waiting, load.refused_total), (0, 0, 1));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_wait_at_another_node_counts() {
+        let gate = Gate::new(1..=1, Bounds::total(1));
+        let turn = on_behalf_of_node(2, TIMEOUT, gate.enter(Instant::now() + DEADLINE)).await;
+        assert_eq!(turn.unwrap().waited(), TIMEOUT);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_swamped_server_narrows_the_gate_and_each_round_widens_it_by_one() {
+        let gate = Gate::new(2..=16, Bounds::total(16));
+        let round = async |is_swamped| {
+            let mut turns = Vec::new();
+            for user in 0..gate.load().width as u64 {
+                turns.push(gate.enter_as(login(user), Instant::now() + DEADLINE).await.unwrap());
+            }
+            sleep(Duration::from_millis(20)).await;
+            if is_swamped {
+                turns.iter_mut().for_each(Turn::note_swamped_server);
+            }
+            drop(turns);
+            gate.load().width
+        };
+        assert_eq!([round(true).await, round(false).await, round(false).await], [4, 5, 6]);
     }
 
     /// The logins that a server answers in time, of those in a minute at twice its 50 a second.

@@ -17,5 +17,5 @@ mod limits;
 mod ticket;
 
 pub use fair::{Bounds, FairQueue, Full};
-pub use gate::{Gate, Load, NoTurn, Turn, on_behalf_of};
+pub use gate::{Gate, Load, NoTurn, Turn, on_behalf_of, on_behalf_of_node};
 pub use ticket::{Lane, LastCopy, Patience, Precedence, Source, Ticket};

@@ -22,6 +22,5 @@ pub const AVERAGED_TURNS: u32 = 8;
 /// A gate narrows to this part of its running work, as a divisor, when the work alone makes replies late.
 pub const NARROWING: usize = 4;
 
-/// It widens again while the work takes less than this. It overshoots by up to twice, and still stays within a device's
-/// usual timeout.
+/// It widens again while the work takes less than this, which leaves most of a device's usual timeout for waiting.
 pub const QUICK_WORK: Duration = Duration::from_secs(1);

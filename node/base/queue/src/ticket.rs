@@ -48,8 +48,8 @@ pub enum Precedence {
     /// It continues a conversation in which work has been done. A stranger can do that, so it goes first only among the
     /// requests of its client.
     Continued,
-    /// It answers a challenge that has followed a verified factor.
-    Verified,
+    /// It answers a challenge that has followed a verified factor of the user with this ID. The request may name anyone.
+    Verified(u64),
     /// It has had a turn in this queue. It is never refused, because that would waste the earlier work, and could leave
     /// a guess uncounted.
     Started,
@@ -76,15 +76,6 @@ impl Lane {
         source: Source::Shared(0),
         user: u64::MAX,
     };
-
-    /// The lane for the work that another node has this one do.
-    #[must_use]
-    pub const fn of_node(id: u64) -> Self {
-        Self {
-            client: !id,
-            ..Self::ADMINISTRATION
-        }
-    }
 }
 
 impl From<Lane> for Ticket {

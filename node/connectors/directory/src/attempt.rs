@@ -112,7 +112,7 @@ impl Endpoints {
         deadline: Instant,
         work: impl Fn(Attempt) -> Work<'a, T>,
     ) -> Result<T, Unavailable> {
-        let turn = self.bulkhead.enter(deadline).await?;
+        let mut turn = self.bulkhead.enter(deadline).await?;
         let is_short_of_time = turn.waited() > deadline.saturating_duration_since(Instant::now());
         let mut failures = Vec::new();
         let mut order = Vec::from_iter(self.all.iter().enumerate());
@@ -139,6 +139,11 @@ impl Endpoints {
                 Ok(done) => {
                     self.answered(index, endpoint, now);
                     return Ok(done);
+                }
+                // To blame it would close its connections, and new ones are the most expensive work that it has.
+                Err(failure @ Failure::TimedOut(_)) if self.is_swamped(endpoint, now) => {
+                    turn.note_swamped_server();
+                    failure.hurried()
                 }
                 Err(failure) => failure,
             };
@@ -275,6 +280,11 @@ impl Endpoints {
     pub(crate) fn referred_status(&self) -> Vec<ControllerStatus> {
         let (all, now) = (self.referred.all(), Instant::now());
         all.iter().map(|endpoint| endpoint.status(true, true, now)).collect()
+    }
+
+    /// Whether operations are queueing, and the controller has answered one in the second half of this attempt.
+    fn is_swamped(&self, endpoint: &Endpoint, began: Instant) -> bool {
+        self.bulkhead.load().waiting > 0 && endpoint.has_answered_since(began + began.elapsed() / 2)
     }
 
     /// Whether no controller is known to be healthy.

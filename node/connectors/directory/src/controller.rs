@@ -123,6 +123,10 @@ impl Endpoint {
         self.health.lock().outage().is_none()
     }
 
+    pub(crate) fn has_answered_since(&self, since: Instant) -> bool {
+        self.health.lock().last_success() >= Some(since.into_std())
+    }
+
     /// See [`quorate_pacing::Health::slowness`].
     pub(crate) fn slowness(&self) -> Option<Duration> {
         self.health.lock().slowness()

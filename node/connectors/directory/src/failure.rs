@@ -81,7 +81,8 @@ pub enum Failure {
     TooManyReferrals,
     /// It found the user, but the search for groups failed.
     Groups(#[source] Box<Failure>),
-    /// What looks like an outage, of a request that had little time left after waiting for its turn.
+    /// What looks like an outage, but is overload: the request had little time left after waiting for its turn, or the
+    /// controller was busy with others.
     Hurried(#[source] Box<Failure>),
     /// The search base does not exist.
     NoBase {

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use parking_lot::RwLock;
 use quorate_app::isolation::serves_in_isolation;
 use quorate_app::{
-    AccessRequest, Answer, Authenticator, ClientSecrets, Clock, CommitBlocker, Replica, Silence, TimeAhead,
+    AccessRequest, Answer, Authenticator, Backlog, ClientSecrets, Clock, CommitBlocker, Replica, Silence, TimeAhead,
 };
 use quorate_core::{ClientId, Revision};
 use quorate_message::msg;
@@ -86,8 +86,8 @@ impl Logins for AppLogins {
         self.authenticator.cause_of(Silence::Late)
     }
 
-    fn round_trip(&self) -> std::time::Duration {
-        self.replica.round_trip()
+    fn backlog(&self) -> Backlog {
+        self.authenticator.backlog()
     }
 
     fn is_sealed(&self) -> bool {

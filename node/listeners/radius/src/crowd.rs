@@ -1,128 +1,136 @@
-//! Overload detection: more logins arrive than are processed, so each waits for those before it.
+//! How fast a socket is read: logins that have started go first, and new ones do not grow old in the kernel's buffer.
 //!
-//! A queue that grows to its limit does not help: by the time a login leaves it, the NAS has retransmitted or given up,
-//! and the work was wasted. As in CoDel (RFC 8289 §3), the *fastest* login within a window distinguishes a standing
-//! queue from a burst: logins that wait for a slow password hash or a slow directory are not the fastest ones.
+//! A loop that finds more to read, or the log busy, gives way to the logins in progress. The kernel's buffer is then a
+//! queue that serves the oldest first, and drops whatever arrives when it is full. If that queue stands, as in CoDel
+//! (RFC 8289 §3), the loop empties it. It skips the new logins unchecked, which costs a fiftieth of a login, and handles
+//! all other packets.
 
-use std::time::Duration;
+use quorate_app::Backlog;
+use tokio::task::yield_now;
+use tokio::time::{Instant, sleep};
 
-use parking_lot::Mutex;
-use tokio::time::Instant;
+use crate::limits::{BACKLOG_POLL, BATCH, BEHIND_AGAIN, BEHIND_AT_FIRST, SKIPPED_AT_ONCE};
 
-use crate::limits::{OVERLOAD_LATENCY, OVERLOAD_MIN_LOGINS, OVERLOAD_WINDOW};
-
-pub(crate) struct OverloadDetector {
-    windows: Mutex<Windows>,
+/// The state of one socket's loop.
+#[derive(Default)]
+pub(crate) struct Pace {
+    /// When it begins to skip, unless it has caught up by then.
+    skips_at: Option<Instant>,
+    /// How many more datagrams it skips.
+    to_skip: usize,
+    /// The new logins in the present batch.
+    skipped: usize,
+    last_skipped: Option<Instant>,
 }
 
-struct Windows {
-    begun: Instant,
-    /// Duration of the fastest accepted login in this window.
-    quickest: Option<Duration>,
-    /// The same for the last window that had any.
-    before: Duration,
-}
+impl Pace {
+    pub(crate) fn skips_new_logins(&self) -> bool {
+        self.to_skip > 0
+    }
 
-impl OverloadDetector {
-    pub(crate) fn new(now: Instant) -> Self {
-        let windows = Windows {
-            begun: now,
-            quickest: None,
-            before: Duration::ZERO,
-        };
-        Self {
-            windows: Mutex::new(windows),
+    pub(crate) fn note_skipped(&mut self) {
+        self.skipped += 1;
+    }
+
+    /// Waits until the next batch may be read, after one of so many datagrams.
+    pub(crate) async fn after_batch(&mut self, datagrams: usize, backlog: impl Fn() -> Backlog) {
+        let is_emptied = datagrams < BATCH;
+        if self.skips_new_logins() {
+            // In a stranger's flood of other packets, it would only lose the few real logins.
+            let is_useless = std::mem::take(&mut self.skipped) < BATCH / 4;
+            self.to_skip = if is_emptied || is_useless {
+                0
+            } else {
+                self.to_skip - BATCH
+            };
+            if self.skips_new_logins() {
+                return;
+            }
+            (self.skips_at, self.last_skipped) = (None, Some(Instant::now()));
+        }
+        if is_emptied {
+            self.skips_at = None;
+            if backlog() == Backlog::Short {
+                return;
+            }
+        }
+        let is_overloaded = self.last_skipped.is_some_and(|at| at.elapsed() < BEHIND_AT_FIRST);
+        let patience = if is_overloaded { BEHIND_AGAIN } else { BEHIND_AT_FIRST };
+        let skips_at = *self.skips_at.get_or_insert(Instant::now() + patience);
+        yield_now().await;
+        while backlog() != Backlog::Short && Instant::now() < skips_at {
+            sleep(BACKLOG_POLL).await;
+        }
+        if Instant::now() >= skips_at {
+            self.to_skip = SKIPPED_AT_ONCE / BATCH * BATCH;
         }
     }
 
-    /// Records an accepted login and its duration. Rejected ones do not count: some are decided without waiting for
-    /// anything.
-    pub(crate) fn accepted(&self, took: Duration, now: Instant) {
-        let mut windows = self.windows.lock();
-        windows.rotate(now);
-        windows.quickest = Some(windows.quickest.map_or(took, |quickest| quickest.min(took)));
-    }
-
-    /// Whether another login would only delay all of them, with `in_flight` logins in progress.
-    pub(crate) fn is_overloaded(&self, in_flight: usize, now: Instant) -> bool {
-        if in_flight < OVERLOAD_MIN_LOGINS {
-            return false;
+    /// Call when a batch has arrived, with the time of asking for it. A socket that had to be waited for was empty.
+    pub(crate) fn note_arrival(&mut self, asked: Instant) {
+        if asked.elapsed() >= BEHIND_AGAIN {
+            (self.skips_at, self.to_skip) = (None, 0);
         }
-        let mut windows = self.windows.lock();
-        windows.rotate(now);
-        windows.before > OVERLOAD_LATENCY
-    }
-}
-
-impl Windows {
-    fn rotate(&mut self, now: Instant) {
-        let age = now.saturating_duration_since(self.begun);
-        if age < OVERLOAD_WINDOW {
-            return;
-        }
-        match self.quickest.take() {
-            Some(quickest) => self.before = quickest,
-            // No login was accepted for a while, so the state is unknown: a leader may have failed, or the night may
-            // have passed.
-            None if age > 2 * OVERLOAD_LATENCY => self.before = Duration::ZERO,
-            None => return,
-        }
-        self.begun = now;
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
+    use tokio::time::advance;
+
     use super::*;
 
-    const SLOW: Duration = Duration::from_millis(900);
-    const QUICK: Duration = Duration::from_millis(9);
-
-    /// A detector, and a function that returns the time after a number of windows.
-    fn detector() -> (OverloadDetector, impl Fn(u32) -> Instant) {
-        let begun = Instant::now();
-        (OverloadDetector::new(begun), move |windows| {
-            begun + OVERLOAD_WINDOW * windows
-        })
+    /// How long full batches are read, at 10 ms each, until the loop skips.
+    async fn until_skipping(pace: &mut Pace, backlog: Backlog) -> Duration {
+        let began = Instant::now();
+        pace.after_batch(BATCH, || backlog).await;
+        while !pace.skips_new_logins() {
+            advance(Duration::from_millis(10)).await;
+            pace.after_batch(BATCH, || backlog).await;
+        }
+        began.elapsed()
     }
 
-    #[test]
-    fn an_overload_is_when_even_the_fastest_login_is_slow() {
-        let (detector, at) = detector();
-        detector.accepted(SLOW, at(0));
-        assert!(
-            !detector.is_overloaded(OVERLOAD_MIN_LOGINS, at(0)),
-            "the window has not ended"
-        );
-        assert!(detector.is_overloaded(OVERLOAD_MIN_LOGINS, at(1)));
-        assert!(
-            !detector.is_overloaded(OVERLOAD_MIN_LOGINS - 1, at(1)),
-            "too few logins for an overload"
-        );
-        detector.accepted(SLOW, at(1));
-        detector.accepted(QUICK, at(1));
-        assert!(
-            !detector.is_overloaded(OVERLOAD_MIN_LOGINS, at(2)),
-            "one login was fast"
-        );
-    }
-
-    #[test]
-    fn a_few_slow_logins_are_no_overload() {
-        let (detector, at) = detector();
-        for window in 0..20 {
-            (0..100).for_each(|_| detector.accepted(SLOW, at(window)));
-            detector.accepted(QUICK, at(window));
-            assert!(!detector.is_overloaded(100 * OVERLOAD_MIN_LOGINS, at(window)));
+    #[tokio::test(start_paused = true)]
+    async fn a_standing_queue_is_skipped_until_it_is_empty_and_sooner_the_next_time() {
+        for backlog in [Backlog::Short, Backlog::Full] {
+            let mut pace = Pace::default();
+            assert_eq!(until_skipping(&mut pace, backlog).await, BEHIND_AT_FIRST);
+            pace.after_batch(1, || Backlog::Short).await;
+            assert!(!pace.skips_new_logins());
+            assert_eq!(until_skipping(&mut pace, backlog).await, BEHIND_AGAIN);
         }
     }
 
-    #[test]
-    fn the_state_is_reset_when_no_login_is_accepted_for_a_while() {
-        let (detector, at) = detector();
-        detector.accepted(SLOW, at(0));
-        assert!(detector.is_overloaded(OVERLOAD_MIN_LOGINS, at(1)));
-        assert!(detector.is_overloaded(OVERLOAD_MIN_LOGINS, at(2)));
-        assert!(!detector.is_overloaded(OVERLOAD_MIN_LOGINS, at(1) + 3 * OVERLOAD_LATENCY));
+    #[tokio::test(start_paused = true)]
+    async fn a_flood_that_never_ends_is_not_skipped_for_ever() {
+        let mut pace = Pace::default();
+        until_skipping(&mut pace, Backlog::Short).await;
+        for _ in 0..SKIPPED_AT_ONCE / BATCH {
+            assert!(pace.skips_new_logins());
+            (0..BATCH).for_each(|_| pace.note_skipped());
+            pace.after_batch(BATCH, || Backlog::Short).await;
+        }
+        assert!(!pace.skips_new_logins());
+        until_skipping(&mut pace, Backlog::Short).await;
+        pace.after_batch(BATCH, || Backlog::Short).await;
+        assert!(!pace.skips_new_logins(), "a flood of other packets");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_loop_that_catches_up_or_finds_nothing_skips_nothing() {
+        let mut pace = Pace::default();
+        for datagrams in [BATCH, BATCH, 1].repeat(20) {
+            advance(BEHIND_AT_FIRST / 4).await;
+            pace.after_batch(datagrams, || Backlog::Short).await;
+            assert!(!pace.skips_new_logins());
+        }
+        until_skipping(&mut pace, Backlog::Full).await;
+        let asked = Instant::now();
+        advance(BEHIND_AGAIN).await;
+        pace.note_arrival(asked);
+        assert!(!pace.skips_new_logins());
     }
 }

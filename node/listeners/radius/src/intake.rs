@@ -8,7 +8,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_app::{Drain, WaitingNas, fingerprint};
+use quorate_app::{Backlog, Drain, WaitingNas, fingerprint};
 use quorate_core::{Attribute, AttributeKind, Cidr, Fingerprint};
 use quorate_proxy_header as proxy_header;
 use quorate_radius::limits::{DUPLICATE_LIFETIME, DUPLICATES_MAX};
@@ -24,7 +24,7 @@ use crate::advice::AdviceLog;
 use crate::carried::LeftOutLog;
 use crate::clients::{self, Sender};
 use crate::credential::take_credential;
-use crate::crowd::OverloadDetector;
+use crate::crowd::Pace;
 use crate::drops::{DropLog, DropReason};
 use crate::eap::{Eap, EapRequest};
 use crate::held::Held;
@@ -46,7 +46,6 @@ pub(crate) struct Intake<L> {
     pub(crate) logins: L,
     pub(crate) metrics: Metrics,
     pub(crate) duplicates: Mutex<DuplicateCache<DuplicateKey>>,
-    pub(crate) overload: OverloadDetector,
     in_flight: Arc<Semaphore>,
     in_flight_max: usize,
     drop_log: DropLog,
@@ -69,7 +68,6 @@ impl<L: Logins> Intake<L> {
             logins,
             metrics,
             duplicates: Mutex::new(DuplicateCache::new(DUPLICATES_MAX, DUPLICATE_LIFETIME)),
-            overload: OverloadDetector::new(Instant::now()),
             in_flight: Arc::new(Semaphore::new(in_flight_max)),
             in_flight_max,
             drop_log: DropLog::new(),
@@ -91,14 +89,14 @@ impl<L: Logins> Intake<L> {
     }
 
     /// Handles one datagram: answers it at once, starts processing the login, or drops it.
-    pub(crate) fn take(self: &Arc<Self>, datagram: &[u8], peer: Peer, sink: &Arc<dyn ReplySink>) {
+    pub(crate) fn take(self: &Arc<Self>, datagram: &[u8], peer: Peer, sink: &Arc<dyn ReplySink>, pace: &mut Pace) {
         let from = peer.address();
         if !self.is_balancer(from.ip()) {
-            return self.take_packet(datagram, peer, sink);
+            return self.take_packet(datagram, peer, sink, pace);
         }
         // The header is required. A balancer that adds none would pass on headers that its clients wrote.
         match proxy_header::split(datagram, from) {
-            Some((origin, packet)) => self.take_packet(packet, peer.on_behalf_of(origin), sink),
+            Some((origin, packet)) => self.take_packet(packet, peer.on_behalf_of(origin), sink, pace),
             None => self.discard_with(
                 DropReason::ProxyHeader,
                 &peer,
@@ -112,7 +110,7 @@ impl<L: Logins> Intake<L> {
         self.proxies.iter().any(|network| network.contains(source))
     }
 
-    fn take_packet(self: &Arc<Self>, datagram: &[u8], peer: Peer, sink: &Arc<dyn ReplySink>) {
+    fn take_packet(self: &Arc<Self>, datagram: &[u8], peer: Peer, sink: &Arc<dyn ReplySink>, pace: &mut Pace) {
         let packet = match Packet::decode(datagram) {
             Ok(packet) => packet,
             Err(_) if datagram.starts_with(b"PROXY ") || datagram.starts_with(&proxy_header::SIGNATURE) => {
@@ -130,9 +128,23 @@ impl<L: Logins> Intake<L> {
             false => self.logins.candidates(peer.address().ip()),
         };
         candidates.retain(|it| it.client.radius().radsec.is_none());
+        if pace.skips_new_logins() && self.is_new_login(&packet, &candidates, &peer) {
+            pace.note_skipped();
+            self.metrics.request(packet.code());
+            return self.discard(DropReason::Crowded, &peer);
+        }
         if let Err(reason) = self.dispatch(packet, candidates, peer, sink) {
             self.discard(reason, &peer);
         }
+    }
+
+    /// Its signature is not checked. A retransmission is not new: it shows that its device still waits.
+    fn is_new_login(&self, packet: &Packet<'_>, candidates: &[Candidate], peer: &Peer) -> bool {
+        let is_copy = |candidate: &Candidate| {
+            let key = (peer.address(), fingerprint(candidate.client.id, packet.bytes()));
+            self.duplicates.lock().last_copy(&key).is_some()
+        };
+        begins_login(packet) && !candidates.is_empty() && !candidates.iter().any(is_copy)
     }
 
     /// Handles a packet from either transport. `candidates` are the clients that may have sent it over that transport.
@@ -200,14 +212,8 @@ impl<L: Logins> Intake<L> {
             Admission::New => {}
         }
         let pending = Pending::new(Arc::clone(self), key);
-        let in_flight = self.in_flight_max - self.in_flight.available_permits();
-        let is_overloaded = self.overload.is_overloaded(in_flight, received);
-        // To drop a later packet of a conversation would waste the work on the earlier ones.
-        let has_no_handshake = || {
-            packet.first(AttributeType::EAP_MESSAGE).is_some()
-                && self.logins.eap().is_some_and(|eap| eap.is_crowded(&sender.client))
-        };
-        if packet.first(AttributeType::STATE).is_none() && (is_overloaded || has_no_handshake()) {
+        let is_overloaded = self.logins.backlog() == Backlog::Excessive;
+        if is_overloaded && begins_login(packet) {
             return self.discard(DropReason::Crowded, &peer);
         }
         let request = match AccessRequest::parse(packet, sender.secret()) {
@@ -235,6 +241,9 @@ impl<L: Logins> Intake<L> {
         if request.protocol == Protocol::Eap
             && let Some(eap) = self.logins.eap().filter(|_| Eap::serves(&sender.client))
         {
+            if begins_login(packet) && eap.is_crowded(&sender.client) {
+                return self.discard(DropReason::Crowded, &peer);
+            }
             let request = Arc::new(EapRequest {
                 secret: sender.secret().clone(),
                 client: sender.client,
@@ -342,6 +351,11 @@ impl<L: Logins> Intake<L> {
         self.drop_log.note(reason, &peer.address(), Some(why));
         self.drops.note(reason, peer.address().ip(), self.logins.now_ms());
     }
+}
+
+/// Overload drops these first. To drop a later packet of a conversation would waste the work on the earlier ones.
+fn begins_login(packet: &Packet<'_>) -> bool {
+    packet.code() == Code::AccessRequest && packet.first(AttributeType::STATE).is_none()
 }
 
 /// Identifies a packet as its client's second secret reveals it.

@@ -115,15 +115,9 @@ pub(crate) async fn judge<L: Logins>(
     if Instant::now() >= held.until().unwrap_or(received + REPLY_WITHIN) {
         return intake.discard(DropReason::Late, &back.peer);
     }
-    match reply.code() {
-        ReplyCode::Accept if answer.is_held => (),
-        ReplyCode::Accept => {
-            // The way to the leader and its quorum takes this long on an idle node, too.
-            let waited = received.elapsed().saturating_sub(2 * intake.logins.round_trip());
-            intake.overload.accepted(waited, Instant::now());
-        }
-        // An accept is not cached but decided again, because the user or client may have been disabled in between.
-        _ => pending.answer = Some(Arc::from(datagram.as_slice())),
+    // An accept is not cached but decided again, because the user or client may have been disabled in between.
+    if reply.code() != ReplyCode::Accept {
+        pending.answer = Some(Arc::from(datagram.as_slice()));
     }
     // Before the reply is sent: a client that repeats its request at once must not find it still pending.
     drop(pending);

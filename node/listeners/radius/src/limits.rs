@@ -10,16 +10,17 @@ pub const REPLY_WITHIN: Duration = Duration::from_millis(quorate_core::limits::J
 /// that is how many wait. A waiting login costs about 4 KB.
 pub const IN_FLIGHT_MAX: usize = 16_384;
 
-/// Fewer logins in progress than this are never considered an overload. A third of a second's work for one node on two
-/// cores.
-pub const OVERLOAD_MIN_LOGINS: usize = 1_024;
+/// How long a socket's loop may be behind before it skips new logins. A burst or a pause of the machine is shorter.
+pub const BEHIND_AT_FIRST: Duration = Duration::from_secs(1);
 
-/// If even the fastest login within a [`OVERLOAD_WINDOW`] took longer than this, new ones are dropped: half of the
-/// shortest retransmission time of a NAS, and five times the duration of a login at full load.
-pub const OVERLOAD_LATENCY: Duration = Duration::from_millis(500);
+/// The same while an overload lasts. It is about as long as the kernel's buffer takes to fill at twice the capacity.
+pub const BEHIND_AGAIN: Duration = Duration::from_millis(100);
 
-/// The window in which the fastest login is determined: a few round trips of the log.
-pub const OVERLOAD_WINDOW: Duration = Duration::from_millis(100);
+/// Datagrams that a loop skips at a time: more than its buffer holds. After those, even a flood gets a turn.
+pub const SKIPPED_AT_ONCE: usize = 4_096;
+
+/// How often a loop that waits for the log asks again.
+pub const BACKLOG_POLL: Duration = Duration::from_millis(10);
 
 /// Default for sockets per address: one per core, up to the number that still helps. One core reads over 100,000
 /// datagrams a second from a socket, many times what it can process as logins.

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use quorate_app::{AccessRequest, Answer, Silence};
+use quorate_app::{AccessRequest, Answer, Backlog, Silence};
 use quorate_core::{Client, ClientId};
 use quorate_radius::SharedSecret;
 
@@ -38,9 +38,9 @@ pub trait Logins: Send + Sync + 'static {
         Silence::Late
     }
 
-    /// The round trip to the farthest node of the cluster.
-    fn round_trip(&self) -> std::time::Duration {
-        std::time::Duration::ZERO
+    /// How long the verdict of a new login would wait for the log.
+    fn backlog(&self) -> Backlog {
+        Backlog::Short
     }
 
     /// Whether this node lacks the application key, without which it cannot even tell who sent a packet.

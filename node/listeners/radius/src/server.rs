@@ -6,13 +6,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::thread::available_parallelism;
 
-use quorate_app::Drain;
+use quorate_app::{Backlog, Drain};
 use quorate_core::Cidr;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use crate::accounting::{AccountingPort, RadiusAccounting};
+use crate::crowd::Pace;
 use crate::eap::Eap;
 use crate::intake::Intake;
 use crate::limits::{IN_FLIGHT_MAX, RECEIVE_BUFFER_BYTES, RECEIVE_ERROR_PAUSE, REPLY_WITHIN, SOCKETS_MAX};
@@ -164,8 +165,14 @@ async fn serve<L: Logins>(
     intake: Arc<Intake<L>>,
     mut stop: watch::Receiver<bool>,
 ) {
-    let mut batch = Batch::new();
+    // Accounting has limits of its own.
+    let backlog = || match sink.takes_logins() {
+        true => intake.logins.backlog(),
+        false => Backlog::Short,
+    };
+    let (mut batch, mut pace) = (Batch::new(), Pace::default());
     loop {
+        let asked = Instant::now();
         let received = tokio::select! {
             biased;
             _ = stop.wait_for(|stop| *stop) => return,
@@ -176,10 +183,12 @@ async fn serve<L: Logins>(
             sleep(RECEIVE_ERROR_PAUSE).await;
             continue;
         }
+        pace.note_arrival(asked);
         for (datagram, peer) in batch.datagrams() {
             // A panic costs this datagram its answer, and not the socket its loop. The panic hook reports it.
-            let _ = catch_unwind(AssertUnwindSafe(|| intake.take(datagram, peer, &sink)));
+            let _ = catch_unwind(AssertUnwindSafe(|| intake.take(datagram, peer, &sink, &mut pace)));
         }
+        pace.after_batch(batch.datagrams().count(), backlog).await;
     }
 }
 

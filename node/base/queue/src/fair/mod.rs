@@ -156,8 +156,8 @@ impl<T> FairQueue<T> {
     /// A flood from one source counts as one request.
     pub(crate) fn is_crowded(&mut self, client: u64, wait: Duration, width: usize, now: Instant) -> bool {
         self.review(now);
-        let sources = self.clients.timely_parties(&[Key::Client(client)]);
-        let turns = u32::try_from(sources * self.clients.timely_parties(&[]) / width).unwrap_or(u32::MAX);
+        let sources = self.clients.timely_parties_of(Key::Client(client));
+        let turns = u32::try_from(self.clients.turns_in(sources) / width).unwrap_or(u32::MAX);
         sources >= self.bounds.per_client || self.usual_work.saturating_mul(turns) > wait
     }
 
@@ -166,9 +166,9 @@ impl<T> FairQueue<T> {
             Precedence::New | Precedence::Continued => false,
             Precedence::Started => true,
             // Someone with one stolen factor can answer the same challenge again and again.
-            Precedence::Verified if self.verified.contains_key(&ticket.lane.user) => false,
-            Precedence::Verified => {
-                self.verified.insert(ticket.lane.user, now);
+            Precedence::Verified(user) if self.verified.contains_key(&user) => false,
+            Precedence::Verified(user) => {
+                self.verified.insert(user, now);
                 true
             }
         }

@@ -101,17 +101,15 @@ fn a_late_request_makes_room_for_a_newcomer_but_not_for_a_flood() {
 fn a_started_login_always_goes_first_and_a_verified_one_once() {
     let mut queue = filled(Bounds::total(2), &[(1, 1, 1)]);
     let mut push = |precedence, item| {
-        push(
-            &mut queue,
-            Ticket {
-                precedence,
-                ..ticket(1, 2, 2)
-            },
-            item,
-        )
+        let under_its_own_name = ticket(1, 2, item);
+        let ticket = Ticket {
+            precedence,
+            ..under_its_own_name
+        };
+        push(&mut queue, ticket, item.into())
     };
-    assert_eq!([1, 2].map(|item| push(Precedence::Verified, item)), [Ok(None); 2]);
-    assert_eq!(push(Precedence::Verified, 3), Err(Full::Client));
+    assert_eq!([1, 2].map(|item| push(Precedence::Verified(7), item)), [Ok(None); 2]);
+    assert_eq!(push(Precedence::Verified(7), 3), Err(Full::Client));
     assert_eq!([4, 5].map(|item| push(Precedence::Started, item)), [Ok(None); 2]);
     assert_eq!(drain(&mut queue), [1, 4, 5, 0, 2]);
 }
@@ -177,4 +175,5 @@ fn a_queue_is_crowded_by_many_sources_of_the_same_client_but_not_by_a_flood() {
     assert!(is_crowded(&[(1, 1, 1), (1, 2, 2), (1, 3, 3)]));
     assert!(!is_crowded(&[(1, 1, 1), (1, 1, 2), (1, 1, 3)]));
     assert!(!is_crowded(&[(2, 1, 1), (2, 2, 2), (2, 3, 3)]));
+    assert!(is_crowded(&[(1, 1, 1), (1, 2, 2), (2, 3, 3)]));
 }

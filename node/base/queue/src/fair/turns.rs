@@ -55,13 +55,18 @@ impl<T> Turns<T> {
         self.place_of(*key).map_or(0, |place| self.parties[place].1.count(rest))
     }
 
-    /// The parties with a request that is not late, within the party that these keys lead to.
-    pub fn timely_parties(&self, keys: &[Key]) -> usize {
-        let Some((key, rest)) = keys.split_first() else {
-            return self.parties.iter().filter(|(_, party)| party.is_timely()).count();
-        };
-        self.place_of(*key)
-            .map_or(0, |place| self.parties[place].1.timely_parties(rest))
+    /// The parties within this one that have a request that is not late.
+    pub fn timely_parties_of(&self, key: Key) -> usize {
+        let within = self
+            .place_of(key)
+            .into_iter()
+            .flat_map(|it| &self.parties[it].1.parties);
+        within.filter(|(_, party)| party.is_timely()).count()
+    }
+
+    /// The requests that are not late, and are served in so many rounds.
+    pub fn turns_in(&self, rounds: usize) -> usize {
+        self.parties.iter().map(|(_, it)| rounds.min(it.len - it.late)).sum()
     }
 
     pub fn push(&mut self, keys: &[Key], waiting: Waiting<T>) {

@@ -20,8 +20,6 @@ pub struct Answer {
     pub reply: Reply,
     /// The proof and the keys of an accepted MS-CHAPv2 login.
     pub mschap: Option<quorate_chap::Success>,
-    /// The login waited for a user, so its duration says nothing about this node's performance.
-    pub is_held: bool,
     /// The login is rejected only because the password must be changed. The user has proven a code, and may be told.
     pub is_password_due: bool,
     /// The login is rejected only for lack of a token, and a page may say so.
@@ -51,7 +49,6 @@ impl Answer {
             replayed: false,
             reply: Reply::default(),
             mschap: None,
-            is_held: false,
             is_password_due: false,
             missing_token: None,
         }
@@ -65,7 +62,6 @@ impl fmt::Debug for Answer {
             .field("method", &self.method)
             .field("replayed", &self.replayed)
             .field("reply", &self.reply)
-            .field("is_held", &self.is_held)
             .finish_non_exhaustive()
     }
 }

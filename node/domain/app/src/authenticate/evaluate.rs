@@ -361,10 +361,13 @@ impl Authenticator {
         };
         // While anyone has this state, applying an entry has to copy what it changes.
         drop(state);
+        let place = self.verdicts.enter();
         let Proposed { index, outcome } = self
             .courier
             .propose_and_notify(propose.command(), login.deadline)
             .await?;
+        drop(place);
+        self.verdicts.note_commit();
         self.courier.send_in_advance(next_codes, propose.command(), &outcome);
         self.local_rejects.commit_time.note(begun.elapsed());
         match outcome {

@@ -170,8 +170,6 @@ impl Authenticator {
         };
         Some(Answer {
             replayed: back.replayed,
-            // The duration includes the other node's, so it says nothing about this one's performance.
-            is_held: true,
             ..Answer::new(decision, back.method)
         })
     }

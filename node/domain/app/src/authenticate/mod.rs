@@ -26,6 +26,7 @@ pub(crate) mod api_login;
 mod api_login_tests;
 mod approval;
 mod average;
+mod backlog;
 mod budget;
 mod decision;
 mod delivery;
@@ -117,6 +118,7 @@ pub(crate) use self::account::AccountStatus;
 use self::account::LastReads;
 pub use self::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
 use self::average::Average;
+pub use self::backlog::Backlog;
 pub(crate) use self::budget::Budgets;
 pub use self::decision::{Answer, Decision, Silence};
 pub(crate) use self::devices::device_claim;
@@ -155,6 +157,7 @@ pub struct Authenticator {
     clock_searches: Mutex<Buckets<ClientId>>,
     /// How many more rejected passwords each user address may pass on to directories, for each client.
     directory_guesses: Mutex<Buckets<(ClientId, IpAddr)>>,
+    answers_in_overload: Mutex<Buckets<quorate_core::UserId>>,
     /// How long a directory takes to refuse a password.
     directory_time: Average,
     upstreams: Option<Arc<dyn Upstreams>>,
@@ -169,6 +172,7 @@ pub struct Authenticator {
     /// Which passwords of directory users are remembered already.
     remembered: Mutex<Remembered>,
     waiting: phone::Waiting,
+    verdicts: backlog::Verdicts,
     unfinished: Mutex<UnfinishedLogins>,
     step_ups: Mutex<step_ups::OpenStepUps>,
 }
@@ -183,6 +187,7 @@ impl Authenticator {
             local_rejects: LocalRejects::default(),
             clock_searches: Mutex::new(Buckets::new(limits::CLOCK_SEARCHES, limits::BUDGETS)),
             directory_guesses: Mutex::new(Buckets::new(limits::DIRECTORY_GUESSES, limits::BUDGETS)),
+            answers_in_overload: Mutex::new(Buckets::new(limits::ANSWERS_IN_OVERLOAD, limits::BUDGETS)),
             directory_time: Average::new(Duration::ZERO, limits::DIRECTORY_DELAY_MAX),
             upstreams: None,
             reject_times: RejectTimes::default(),
@@ -192,6 +197,7 @@ impl Authenticator {
             name_lookup: tokio::sync::Mutex::default(),
             remembered: Mutex::default(),
             waiting: phone::Waiting::default(),
+            verdicts: backlog::Verdicts::new(),
             unfinished: Mutex::default(),
             step_ups: Mutex::default(),
         }
@@ -339,7 +345,6 @@ impl Authenticator {
         if Instant::now() >= login.deadline && !matches!(answer.decision, Decision::Silent(_)) {
             answer = Answer::silent(Silence::Late);
         }
-        answer.is_held = login.is_held.load(Ordering::Relaxed);
         let is_expired = answer.decision == Decision::Reject(quorate_core::Reason::PasswordExpired);
         answer.is_password_due = is_expired && login.has_code_after_due_password.load(Ordering::Relaxed);
         self.replace_foreign(login, &answer.decision);
@@ -415,7 +420,6 @@ impl Authenticator {
             foreign: Mutex::new(None),
             has_hashed: AtomicBool::new(false),
             is_down: AtomicBool::new(false),
-            is_held: AtomicBool::new(false),
             has_code_after_due_password: AtomicBool::new(false),
             is_converted,
             seen_browser: access.seen_browser,
@@ -503,8 +507,6 @@ struct Login {
     has_hashed: AtomicBool,
     /// No controller of the directory answered, so it is not asked again.
     is_down: AtomicBool,
-    /// The login has waited for a phone.
-    is_held: AtomicBool,
     /// An unused code has followed a password that must be changed, so the user may be told of that.
     has_code_after_due_password: AtomicBool,
 }

@@ -6,7 +6,6 @@
 //! same question.
 
 use std::collections::HashMap;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -89,7 +88,7 @@ impl Authenticator {
         };
         match self.wait_for(login, awaited, |state: &State| hear.says(state)).await? {
             Some(says) => Ok(hear.answer(says)),
-            None => Ok(hear.give_up()),
+            None => Ok(hear.give_up(&self.deps.state())),
         }
     }
 
@@ -128,7 +127,6 @@ impl Authenticator {
                 }
             }
             if is_over {
-                login.is_held.store(true, Ordering::Relaxed);
                 return match may_begin_anew && Instant::now() >= verdict_by {
                     true => Err(Interrupted::Waited(awaited.conversation)),
                     false => Ok(says),

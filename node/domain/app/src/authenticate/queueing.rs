@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_core::login::OpenedState;
-use quorate_core::{Client, Station, site_of};
+use quorate_core::{Client, Station, UserId, site_of};
 use quorate_queue::{Lane, LastCopy, Patience, Precedence, Source, Ticket};
 use tokio::time::Instant;
 
@@ -19,7 +19,9 @@ impl Authenticator {
         let Some(sealed) = access.state.as_deref().map(state_text::read) else {
             return false;
         };
-        self.is_verified(&self.open_state(&self.deps.state(), access, &sealed))
+        let verified = self.verified_user(&self.open_state(&self.deps.state(), access, &sealed));
+        // Someone with one stolen factor can answer the same challenge again and again.
+        verified.is_some_and(|user| self.answers_in_overload.lock().take(user, self.deps.now_ms()))
     }
 
     /// The ticket for work that a listener does itself, such as a TLS handshake.
@@ -42,7 +44,7 @@ impl Authenticator {
     }
 
     pub(super) fn ticket(&self, login: &Login) -> Ticket {
-        let is_verified = login.opened.as_ref().is_some_and(|it| self.is_verified(it));
+        let verified = login.opened.as_ref().and_then(|it| self.verified_user(it));
         Ticket {
             lane: self.lane(login),
             // A browser waits for as long as it takes.
@@ -50,11 +52,7 @@ impl Authenticator {
                 .seen_browser
                 .is_none()
                 .then(|| patience(&login.client, login.received, login.nas.clone())),
-            precedence: if is_verified {
-                Precedence::Verified
-            } else {
-                Precedence::New
-            },
+            precedence: verified.map_or(Precedence::New, |user| Precedence::Verified(user.0)),
         }
     }
 
@@ -77,12 +75,14 @@ impl Authenticator {
         }
     }
 
-    fn is_verified(&self, opened: &OpenedState) -> bool {
+    fn verified_user(&self, opened: &OpenedState) -> Option<UserId> {
         let OpenedState::Conversation(conversation) = opened else {
-            return false;
+            return None;
         };
         // An old challenge proves nothing any more, and someone could have collected many.
-        conversation.user().is_some() && self.deps.now_ms() < conversation.expires_ms()
+        conversation
+            .user()
+            .filter(|_| self.deps.now_ms() < conversation.expires_ms())
     }
 }
 

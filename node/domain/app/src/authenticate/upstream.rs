@@ -1,7 +1,6 @@
 //! Passwords that an upstream checks. As with a directory, the cluster still commits the verdict.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use minicbor::{Decode, Encode};
 use quorate_chap::Response;
@@ -74,7 +73,6 @@ impl Authenticator {
         let needs_keys = matches!(login.response(), Some(Response::MsChapV2(_)));
         let reply = self.reply_of(state, login, upstream, user, &check).await?;
         if login.nas.is_some() && Instant::now() + limits::PHONE_RESERVE >= login.deadline {
-            login.is_held.store(true, Ordering::Relaxed);
             return Err(Interrupted::Waited(check.conversation()));
         }
         Ok(match reply {

@@ -40,6 +40,19 @@ pub const REJECTS_PER_SECOND: u32 = 10;
 /// logins, so in a flood the others are just wrong codes.
 pub const CLOCK_SEARCHES: Rate = Rate::per_second(10).with_burst(100);
 
+/// How long verdicts may wait for the log before new logins do: a third of a device's usual timeout.
+pub const BACKLOG_TIME: Duration = Duration::from_secs(1);
+
+/// So many verdicts may always wait, because a node that was idle does not know its speed. A sixteenth of a processor
+/// commits them in time.
+pub const BACKLOG_MIN: usize = 256;
+
+/// With fewer waiting verdicts, no login is dropped without having waited: a tenth of a second's work on two processors.
+pub const BACKLOG_EXCESS_MIN: usize = 1_024;
+
+/// Answers to the challenges of one user that an overloaded node takes while it drops new logins.
+pub const ANSWERS_IN_OVERLOAD: Rate = Rate::per_minute(20).with_burst(4);
+
 /// Pairs of client and source whose budget is tracked. If there are more, idle ones are removed; if none is idle, all
 /// new pairs share one budget.
 pub const BUDGETS: usize = 16_384;

@@ -13,7 +13,7 @@ use crate::{
     },
     method::Use,
     stored::{
-        records::{PhoneVerdict, Token},
+        records::{PhoneVerdict, Report, Token},
         state::State,
     },
     values::ids::{CodeId, ConversationId, TokenId},
@@ -90,11 +90,15 @@ impl AwaitPhone {
     }
 
     /// Continues when the device waits no longer. An email may take longer than that, so its challenge is repeated.
-    pub fn give_up(self) -> Step {
-        match self.asked.token.kind.channel() {
-            Some(_) => Step::ShowNumber(ShowNumber::new(self.asked, self.question)),
-            None => self.answer(PhoneVerdict::Nothing),
+    pub fn give_up(mut self, state: &State) -> Step {
+        if self.asked.token.kind.channel().is_none() {
+            return self.answer(PhoneVerdict::Nothing);
         }
+        let sent = state.sent_code(self.asked.token.id);
+        if sent.and_then(|it| state.dispatch(it.request)?.report) == Some(Report::Failed) {
+            self.asked.note_undeliverable();
+        }
+        Step::ShowNumber(ShowNumber::new(self.asked, self.question))
     }
 
     /// Continues with the phone's answer.

@@ -82,6 +82,21 @@ async fn a_link_is_mailed_once_and_works_once_and_only_in_time() {
 }
 
 #[tokio::test]
+async fn no_prompt_asks_to_open_a_link_that_was_refused() {
+    let gateway = gateway(None).await;
+    gateway.world.letters.fail();
+    let asked = gateway.challenge().await;
+    let (state, first) = challenge(gateway.answer("alice", "mail", &asked).await.decision);
+    let mut impatient = gateway.packet("alice", "ok", Some(&state));
+    impatient.nas = Some(Arc::new(Nas(Duration::from_secs(5))));
+    tokio::time::pause();
+    let (_, second) = challenge(gateway.node.authenticate(impatient).await.decision);
+    for prompt in [first, second] {
+        assert!(prompt.starts_with("The message cannot be sent."), "{prompt}");
+    }
+}
+
+#[tokio::test]
 async fn an_approver_is_told_once_and_may_take_longer_than_a_challenge_lasts() {
     let gateway = gateway(Some(Approval {
         manager: true,

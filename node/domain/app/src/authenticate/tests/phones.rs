@@ -115,7 +115,7 @@ async fn a_login_waits_for_the_phone_and_can_continue_on_another_node() {
     );
     assert_eq!(phone.say(&shown, true, "").await, Ok(PhoneAnswer::Approved));
     let accepted = waiting.await.unwrap();
-    assert_eq!((accepted.decision, accepted.is_held), (Decision::ACCEPT, true));
+    assert_eq!(accepted.decision, Decision::ACCEPT);
     assert_eq!(questions(&gateway), 1, "the phone was asked once");
 
     // If the reply was lost, it is repeated. Another login does not profit from it.
@@ -159,7 +159,6 @@ async fn a_login_waits_as_long_as_the_nas_and_a_silent_phone_ends_in_a_reject() 
     // The NAS is more patient than they say.
     let (silent, took_s) = waiting(5).await.unwrap();
     assert_eq!((silent.decision, took_s), (rejected(Reason::PhoneSilent), 48));
-    assert!(silent.is_held);
 
     let late = waiting(5);
     tokio::time::sleep(Duration::from_secs(40)).await;

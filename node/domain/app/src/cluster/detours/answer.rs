@@ -1,7 +1,7 @@
 //! The peer's side of a detour: it reports on its own route, and uses it for the node that asks.
 
 use quorate_core::NodeId;
-use quorate_queue::{Lane, on_behalf_of};
+use quorate_queue::on_behalf_of_node;
 use tokio::time::Instant;
 
 use super::wire::{About, DECLINED, Probed, Question};
@@ -29,12 +29,13 @@ impl Detours {
                 connector,
                 work,
                 patience,
+                waited,
             } => {
                 let _in_progress = self.drain.note_login();
                 match self.connector(connector).zip(received.checked_add(patience)) {
                     Some((route, deadline)) => {
                         let work = route.perform(question.service, &work.0, deadline);
-                        on_behalf_of(Lane::of_node(from.0).into(), work).await
+                        on_behalf_of_node(from.0, waited, work).await
                     }
                     None => None,
                 }

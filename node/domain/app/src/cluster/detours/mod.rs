@@ -199,7 +199,7 @@ impl Detours {
         let until = deadline - deadline.saturating_duration_since(Instant::now()) / 2;
         let room = async { (route.requests.enter(until).await, self.requests.acquire().await) };
         // Overload is no reason to try a route that is known to be sick.
-        let Ok((Ok(_turn), _place)) = timeout_at(until, room).await else {
+        let Ok((Ok(turn), _place)) = timeout_at(until, room).await else {
             return Passed::Lost;
         };
         // The peer gives up first, so that this node learns why.
@@ -208,6 +208,7 @@ impl Detours {
             connector,
             work: Wiped::encoded(work),
             patience: left - (self.replica.round_trip() + limits::DETOUR_ANSWER_MARGIN).min(left / 2),
+            waited: turn.waited(),
         };
         let Some(question) = self.question(service, about) else {
             return Passed::Kept;

@@ -42,6 +42,9 @@ pub(super) enum About {
         work: Wiped,
         #[n(2)]
         patience: Duration,
+        /// How long its login has spent in the queues of the asking node.
+        #[n(3)]
+        waited: Duration,
     },
     /// The asking node is on a detour. The answer says nothing.
     #[n(2)]

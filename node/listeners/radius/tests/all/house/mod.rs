@@ -70,7 +70,6 @@ impl Logins for StubHandle {
             replayed: false,
             reply: self.0.reply.lock().unwrap().clone(),
             mschap: self.0.mschap.lock().unwrap().take(),
-            is_held: false,
             is_password_due: false,
             missing_token: None,
         }
