@@ -16,7 +16,10 @@ const USERS: usize = 45_000;
 const EXPORTS: usize = 8;
 const LOGINS_PER_SECOND: u32 = 100;
 
-const COMMANDS: [&str; 2] = ["rollout list --json", "invitation send --everybody --dry-run --json"];
+const COMMANDS: [&str; 2] = [
+    "rollout list --limit 100000 --json",
+    "invitation send --everybody --dry-run --json",
+];
 /// Processor time is counted in steps of 10 ms.
 const REPEATS: u32 = 5;
 

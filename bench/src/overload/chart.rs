@@ -31,7 +31,7 @@ impl Curve {
 
     /// Colours that stay distinct with colour blindness (Okabe and Ito).
     fn draw(&self, legend_y: f64) -> String {
-        let colour = ["#0072b2", "#d55e00", "#009e73", "#cc79a7"][self.kind as usize];
+        let colour = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00"][self.kind as usize];
         let dashes = if self.is_peer { "6 4" } else { "none" };
         let points = self.points.iter().map(|it| format!("{:.0},{:.0}", x(it.0), y(it.1)));
         let (points, name) = (Vec::from_iter(points).join(" "), self.name());

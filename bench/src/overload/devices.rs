@@ -19,8 +19,8 @@ const PATIENCE: Duration = Duration::from_secs(3);
 /// As much as the generator makes up for when it was off the processor.
 const BEHIND: Duration = Duration::from_millis(100);
 
-/// Room for 21,000 unanswered requests a second at each server, within the usual limit of 1,024 open files.
-const SOCKETS_PER_SERVER: usize = 256;
+/// Room for 27,000 unanswered requests a second at each server, within the usual limit of 1,024 open files.
+const SOCKETS_PER_SERVER: usize = 320;
 
 /// Requests between two looks at the replies, which would otherwise overflow the buffers.
 const BURST: usize = 64;

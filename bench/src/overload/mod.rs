@@ -17,7 +17,10 @@ use self::devices::Second;
 use self::servers::{Kind, Servers};
 use crate::table::{Table, whole};
 
-/// How long the capacity and the loads up to it are measured. No queue builds up there.
+/// How long the capacity is measured. That includes the indexing that a node defers.
+const CAPACITY_S: usize = 21;
+
+/// How long the loads up to the capacity last. No queue builds up there.
 const CALM_S: usize = 8;
 
 /// The backlog holds this many seconds of the capacity. New logins count from as many seconds later, for as long.
@@ -34,7 +37,7 @@ pub struct Options {
     /// Seconds of each load above the capacity
     #[arg(long, default_value_t = 60, value_parser = value_parser!(u16).range(1..))]
     seconds: u16,
-    /// Processors for all servers together; needs root [default: 0.25 to 0.3, and no limit for local passwords]
+    /// Processors for all servers together; needs root [default: 0.06 to 0.3, and no limit for local passwords]
     #[arg(long)]
     processors: Option<f64>,
     /// Leave FreeRADIUS out
@@ -67,7 +70,7 @@ fn measure(kind: Kind, is_peer: bool, mut servers: Servers, options: &Options) -
     let _limit = processors
         .map(|it| ProcessorLimit::sharing(&servers.pids, it))
         .transpose()?;
-    let (capacity, mut curve) = (servers.capacity(CALM_S)?, Curve::new(kind, is_peer));
+    let (capacity, mut curve) = (servers.capacity(CAPACITY_S)?, Curve::new(kind, is_peer));
     println!("{}: a capacity of {} logins/s", curve.name(), whole(capacity));
     let mut table = Table::new(&[
         "offered",

@@ -33,6 +33,8 @@ pub enum Kind {
     Passwords,
     Directory,
     Peap,
+    /// Directory passwords, with the limit on the directory's processor time instead
+    SlowDirectory,
 }
 
 impl Kind {
@@ -42,13 +44,15 @@ impl Kind {
             Self::Passwords => "local passwords",
             Self::Directory => "directory passwords",
             Self::Peap => "PEAP",
+            Self::SlowDirectory => "slow directory",
         }
     }
 
     /// The processors of all servers together, so that the generator can offer ten times their capacity.
     pub fn processors(self) -> Option<f64> {
         match self {
-            Self::Passcodes | Self::Directory => Some(0.25),
+            Self::Passcodes | Self::Directory => Some(0.2),
+            Self::SlowDirectory => Some(0.06),
             Self::Passwords => None,
             Self::Peap => Some(0.3),
         }
@@ -59,7 +63,8 @@ impl Kind {
         match self {
             Self::Passcodes => 768,
             Self::Passwords => 12,
-            Self::Directory | Self::Peap => 48,
+            Self::Directory => 192,
+            Self::SlowDirectory | Self::Peap => 48,
         }
     }
 
@@ -67,12 +72,12 @@ impl Kind {
         let count = match self {
             // Each has only two codes a minute.
             Self::Passcodes => 400_000,
-            Self::Passwords | Self::Directory => 40_000,
+            Self::Passwords | Self::Directory | Self::SlowDirectory => 40_000,
             // Creating one takes a hash.
             Self::Peap => 512,
         };
         Vec::from_iter((0..count).map(|number| match self {
-            Self::Directory => Person::new(format!("p{number}@{DOMAIN}")),
+            Self::Directory | Self::SlowDirectory => Person::new(format!("p{number}@{DOMAIN}")),
             Self::Passcodes | Self::Passwords | Self::Peap => Person::new(format!("u{number}")),
         }))
     }
@@ -81,7 +86,7 @@ impl Kind {
 pub struct Servers {
     kind: Kind,
     addresses: Vec<SocketAddr>,
-    /// Including the directory's.
+    /// The processes that limit the capacity.
     pub pids: Vec<u32>,
     users: Vec<Person>,
     /// Who logs in next.
@@ -100,12 +105,14 @@ impl Servers {
         let (api, mut pids, mut directory) = (cluster.api()?, usage::pids(&cluster)?, None);
         match kind {
             Kind::Passcodes | Kind::Passwords => users::import_all(&api, &users)?,
-            Kind::Directory => {
+            Kind::Directory | Kind::SlowDirectory => {
                 let office = directory.insert(Office::open()?);
                 office.load_people(0..users.len())?;
                 office.make_known(&api)?;
                 synchronise(&api)?;
-                pids.push(office.slapd.pid()?);
+                if kind == Kind::SlowDirectory {
+                    pids = vec![office.slapd.pid()?];
+                }
             }
             Kind::Peap => servers::add_wifi(&cluster, &certificate, &names(&users))?,
         }
@@ -149,16 +156,17 @@ impl Servers {
         }))
     }
 
-    /// Accepts per second while the devices wait for each reply. The first second is a warm-up.
+    /// Accepts per second while the devices wait for each reply.
     pub fn capacity(&mut self, seconds: usize) -> Result<f64> {
-        let in_flight = self.kind.in_flight();
+        // Connections to a directory are opened meanwhile.
+        let (in_flight, warm_up) = (self.kind.in_flight(), seconds.div_ceil(3));
         let mut devices = self.devices()?;
-        devices.keep(in_flight, Duration::from_secs(1 + seconds as u64))?;
+        devices.keep(in_flight, Duration::from_secs((warm_up + seconds) as u64))?;
         let all = devices.finish()?;
         let rejected = all.iter().map(|it| it.rejected).sum::<usize>();
         let accepts = all
             .iter()
-            .skip(1)
+            .skip(warm_up)
             .take(seconds)
             .map(|it| it.accepts_heard)
             .sum::<usize>();
@@ -175,7 +183,7 @@ impl Servers {
             let user = &mut users[*turn];
             let field = match kind {
                 Kind::Passcodes => user.fresh_code()?.1,
-                Kind::Passwords | Kind::Directory => PASSWORD.to_owned(),
+                Kind::Passwords | Kind::Directory | Kind::SlowDirectory => PASSWORD.to_owned(),
                 Kind::Peap => return Some(Box::new(Peap(tls, user.name.clone(), None))),
             };
             Some(Box::new(
