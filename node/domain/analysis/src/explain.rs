@@ -61,7 +61,7 @@ impl Assessor<'_> {
         let plan = plan(self.state, context)?;
         let mut rejections = self.rejections(context, &plan);
         if !rejections.is_empty()
-            && plan.kind.has_sessions()
+            && plan.kind().has_sessions()
             && self.rejections(context, &plan.clone().by_passkey()).is_empty()
         {
             rejections.clear();
@@ -96,7 +96,7 @@ impl Assessor<'_> {
         let reasons = of_account
             .into_iter()
             .filter_map(|(holds, reason)| holds.then_some(reason));
-        let mut found = Vec::from_iter(reasons.chain(plan.refused.map(Refused::reason)).map(Rejection::For));
+        let mut found = Vec::from_iter(reasons.chain(plan.refused().map(Refused::reason)).map(Rejection::For));
         let obstacles = match user.map(|user| self.current(context.client, plan, user, Checks::All)) {
             Some(has) => self.obstacles(context, plan, &has, Checks::All),
             None => readiness::client_obstacles(self.state, context, plan, Checks::All),
@@ -122,8 +122,8 @@ pub fn factor_name(factor: Factor) -> String {
 
 /// A plan has no shortfall of its own if its application or its kind of client ignores requests.
 fn shortfall(plan: &Plan, requested: Strength) -> Option<Shortfall> {
-    let planned = plan.required_code.map_or(Strength::SingleFactor, |it| it.strength);
-    plan.shortfall
+    let planned = plan.required_code().map_or(Strength::SingleFactor, |it| it.strength);
+    plan.shortfall()
         .or((planned < requested).then_some(Shortfall::NotOffered))
 }
 
@@ -136,7 +136,7 @@ fn rejection(state: &State, context: &LoginContext<'_>, plan: &Plan, obstacle: O
         Obstacle::SelfEnrolled => Reason::SelfEnrolled,
         Obstacle::NoPin => Reason::NoPin,
         Obstacle::SameChannel => Reason::SameChannel,
-        Obstacle::Token(..) if plan.has_certificate => Reason::NoPushToken,
+        Obstacle::Token(..) if plan.has_certificate() => Reason::NoPushToken,
         Obstacle::Token(holdings, _) => missing_code(state, context, plan, holdings),
         Obstacle::NoPassword => Reason::WrongPassword,
         Obstacle::PasswordDue => Reason::PasswordExpired,
@@ -176,28 +176,28 @@ fn missing_code(state: &State, context: &LoginContext<'_>, plan: &Plan, holdings
 
 /// The factors of the login in their order: why each is waived, and whether the user could prove it.
 fn factors(plan: &Plan, has: Option<&Credentials<'_>>) -> Vec<(Factor, Option<Waiver>, bool)> {
-    let mut waived = plan.waived.clone();
+    let mut waived = plan.waived().to_vec();
     // Portals and the console ask for what the user has, whatever their application lists. A step-up changes the codes.
-    let mut asked = match (plan.kind.controls_accounts() && !plan.enrols) || plan.required_code.is_some() {
+    let mut asked = match (plan.kind().controls_accounts() && !plan.enrols()) || plan.required_code().is_some() {
         true => Vec::from_iter(
-            plan.factors
+            plan.factors()
                 .iter()
                 .copied()
                 .chain(waived.iter().map(|(factor, _)| *factor)),
         ),
-        false => plan.application.factors.to_vec(),
+        false => plan.application().factors.to_vec(),
     };
-    if plan.required_code.is_some() {
+    if plan.required_code().is_some() {
         asked.sort_by_key(|factor| *factor != Factor::Password);
     }
     let is_provable = |place: usize| {
         has.is_some_and(|has| match asked[place] {
-            Factor::Password => has.has_password || plan.upstream.is_some(),
+            Factor::Password => has.has_password || plan.upstream().is_some(),
             // What leads to the first token is proven instead of its code.
-            _ if plan.enrols => {
-                (has.has_password || !plan.checks_own_password()) && has.have_codes(plan, &plan.factors)
+            _ if plan.enrols() => {
+                (has.has_password || !plan.checks_own_password()) && has.have_codes(plan, plan.factors())
             }
-            factor if plan.mails_links && factor.takes(CodeKind::Link) => has.have_codes(plan, &plan.factors),
+            factor if plan.mails_links() && factor.takes(CodeKind::Link) => has.have_codes(plan, plan.factors()),
             _ => has.have_codes(plan, &asked[..=place]),
         })
     };

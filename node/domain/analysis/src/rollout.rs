@@ -205,15 +205,15 @@ impl<'a> Survey<'a> {
     fn deadline(&self, plan: &Plan, user: &User) -> Option<Deadline> {
         let is_immediate = user.needs_mfa(self.state.policy())
             && is_newcomer(self.state, user)
-            && (plan.application.others_deadline().is_some() || plan.application.wave_of(user).is_some());
-        is_immediate.then_some(Deadline::IMMEDIATE).or(plan.deadline)
+            && (plan.application().others_deadline().is_some() || plan.application().wave_of(user).is_some());
+        is_immediate.then_some(Deadline::IMMEDIATE).or(plan.deadline())
     }
 
     fn note_dates(&self, plan: &Plan, user: &User, class: &[u32], dates: &mut [Dates]) {
         let Some(deadline) = self.deadline(plan, user) else {
             return;
         };
-        let (application, now_ms) = (plan.application.id, self.now_ms);
+        let (application, now_ms) = (plan.application().id, self.now_ms);
         let rollout = self.state.application(application).and_then(|it| it.rollout.as_deref());
         let gets_emails = rollout.is_some_and(|it| it.sends_emails) && deadline.at_ms() > Some(now_ms);
         for position in class {
@@ -230,7 +230,7 @@ impl<'a> Survey<'a> {
 
     /// The position of the user's cohort, and how the user counts there.
     fn membership(&self, plan: &Plan, user: &User) -> Option<(usize, Membership)> {
-        let application = self.state.application(plan.application.id)?;
+        let application = self.state.application(plan.application().id)?;
         let group = application.wave_of(user).map(|wave| &wave.group);
         let is_own = |it: &Cohort| it.application == application.id && it.group.as_ref() == group;
         let membership = match self.deadline(plan, user) {

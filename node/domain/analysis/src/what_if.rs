@@ -58,12 +58,12 @@ pub fn reroute(
 
 /// A plan as text, for comparing two plans.
 fn plan_text(plan: &Plan) -> String {
-    if let Some(refused) = plan.refused {
+    if let Some(refused) = plan.refused() {
         return refused.reason().into_str().to_owned();
     }
-    let mut factors: Vec<String> = plan.factors.iter().copied().map(factor_name).collect();
-    if plan.typed_before > 0 {
+    let mut factors: Vec<String> = plan.factors().iter().copied().map(factor_name).collect();
+    if plan.typed_before() > 0 {
         factors.rotate_left(1);
     }
-    format!("{} ({})", plan.application.name, factors.join(", "))
+    format!("{} ({})", plan.application().name, factors.join(", "))
 }

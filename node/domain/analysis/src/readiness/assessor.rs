@@ -142,7 +142,7 @@ impl<'a> Assessor<'a> {
         }
         let current = self.current(context.client, &plan, user, checks);
         let now = self.first_obstacle(context, &plan, &current, checks);
-        let plan = factors::after_enrolment(plan);
+        let plan = plan.after_enrolment();
         let tokens = factors::lasting_tokens(self.state, user, self.now_ms);
         let lasting = self.credentials(context.client, &plan, user, tokens, checks);
         match (now, self.first_obstacle(context, &plan, &lasting, checks)) {
@@ -164,7 +164,7 @@ impl<'a> Assessor<'a> {
     ) -> Option<Obstacle> {
         let first = |plan: &Plan| self.obstacles(context, plan, has, checks).first().copied();
         let usual = first(plan)?;
-        match (plan.kind.has_sessions() && plan.takes_passkey).then(|| first(&plan.clone().by_passkey())) {
+        match (plan.kind().has_sessions() && plan.takes_passkey()).then(|| first(&plan.clone().by_passkey())) {
             Some(found @ (None | Some(Obstacle::NoApprover(_)))) => found,
             _ => Some(usual),
         }
@@ -192,16 +192,16 @@ impl<'a> Assessor<'a> {
         found.extend(has.missing_password(plan));
         found.extend(has.missing_code(plan));
         found.extend(factors::refusal(plan, user));
-        if is_complete && found.is_empty() && plan.kind.guards_staff() {
+        if is_complete && found.is_empty() && plan.kind().guards_staff() {
             found.extend(has.missing_confirmation(plan));
         }
         let is_hidden = |login: &NetworkLogin| login.method == RadiusMethod::Chap || login.method.uses_mschapv2();
         if is_complete && found.is_empty() && context.network.is_some_and(is_hidden) {
             found.extend(has.missing_hidden_code(plan));
         }
-        let approval = plan.application.approval.as_ref();
+        let approval = plan.application().approval.as_ref();
         if approval.is_some_and(|approval| !self.approvers.are_enough(approval, user)) {
-            found.push(Obstacle::NoApprover(plan.application.id));
+            found.push(Obstacle::NoApprover(plan.application().id));
         }
         found
     }
@@ -272,7 +272,7 @@ impl<'a> Assessor<'a> {
 
     fn is_served(&self, client: &Client, plan: &Plan, user: &User) -> bool {
         !matches!(self.failed, Some(Failed::Quorum(_)))
-            || (self.isolation(client).is_some_and(|it| it.admits(user)) && plan.application.approval.is_none())
+            || (self.isolation(client).is_some_and(|it| it.admits(user)) && plan.application().approval.is_none())
     }
 
     /// None unless an isolated node serves this client.

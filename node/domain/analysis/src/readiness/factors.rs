@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_core::{
     Client, CodeKind, CodeKinds, Factor, State, Token, TokenKind, User,
-    plan::{Plan, Refused, Waiver, has_never_enrolled, has_one_for_each},
+    plan::{Plan, Refused, has_never_enrolled, has_one_for_each},
 };
 
 use super::{Exclusion, Holdings, Obstacle};
@@ -38,7 +38,7 @@ impl Credentials<'_> {
     }
 
     pub(super) fn missing_code(&self, plan: &Plan) -> Option<Obstacle> {
-        let codes = codes(&plan.factors);
+        let codes = codes(plan.factors());
         let missing = (0..codes.len()).find(|last| !self.have_codes(plan, &codes[..=*last]))?;
         let unusable = self
             .unusable
@@ -73,10 +73,10 @@ impl Credentials<'_> {
 
     /// For a user who has every factor of the plan.
     pub(super) fn missing_confirmation(&self, plan: &Plan) -> Option<Obstacle> {
-        let has_codes = has_one_for_each(&codes(&plan.factors), &self.tokens, |factor, token| {
+        let has_codes = has_one_for_each(&codes(plan.factors()), &self.tokens, |factor, token| {
             self.suits(plan, factor, token) && plan.accepts_origin(self.state, token)
         });
-        (!has_codes || plan.refused == Some(Refused::UnconfirmedPassword)).then_some(Obstacle::Unconfirmed)
+        (!has_codes || plan.refused() == Some(Refused::UnconfirmedPassword)).then_some(Obstacle::Unconfirmed)
     }
 
     /// A CHAP or MS-CHAPv2 response hides the first factor. A code can then be checked only if the server can compute
@@ -84,7 +84,13 @@ impl Credentials<'_> {
     pub(super) fn missing_hidden_code(&self, plan: &Plan) -> Option<Obstacle> {
         let has_pin = self.user.pin_by(self.state.policy()).is_some();
         let is_computed = |kind: &CodeKind| matches!(kind, CodeKind::Totp | CodeKind::Hotp) && !has_pin;
-        let kinds: CodeKinds = plan.factors.first()?.code_kinds()?.iter().filter(is_computed).collect();
+        let kinds: CodeKinds = plan
+            .factors()
+            .first()?
+            .code_kinds()?
+            .iter()
+            .filter(is_computed)
+            .collect();
         (!self.have_codes(plan, &[Factor::Code(kinds)])).then_some(Obstacle::Token(Holdings::OtherTokens, kinds))
     }
 
@@ -121,16 +127,16 @@ pub(super) fn lasting_tokens<'a>(state: &'a State, user: &User, now_ms: u64) -> 
 
 /// Whether this login has a way to ask for a token.
 pub(crate) fn can_ask(state: &State, client: &Client, plan: &Plan, user: &User, token: &Token) -> bool {
-    let takes = |kind| plan.takes(kind) || plan.waived.iter().any(|(factor, _)| factor.takes(kind));
+    let takes = |kind| plan.takes(kind) || plan.waived().iter().any(|(factor, _)| factor.takes(kind));
     match token.kind {
         TokenKind::Push => {
             let may_scan = takes(CodeKind::Qr) && client.shows_pictures() && user.pin_by(state.policy()).is_none();
             may_scan || (takes(CodeKind::Push) && plan.may_ask_phone(client, user, state.policy()))
         }
         TokenKind::Passkey => {
-            plan.kind.has_browser() && (user.origin.is_none() || state.enabled_directory_of(user).is_some())
+            plan.kind().has_browser() && (user.origin.is_none() || state.enabled_directory_of(user).is_some())
         }
-        _ => !plan.has_certificate,
+        _ => !plan.has_certificate(),
     }
 }
 
@@ -142,25 +148,12 @@ pub(crate) fn has_password(state: &State, user: &User) -> bool {
     }
 }
 
-/// The plan that the user gets once they have a first token, or once their grace period is over.
-pub(super) fn after_enrolment(mut plan: Plan) -> Plan {
-    if plan.enrols {
-        plan.factors.retain(|factor| *factor == Factor::Password);
-        plan.factors
-            .extend(plan.application.codes().into_iter().map(Factor::Code));
-    }
-    let postponed = plan.waived.iter();
-    let postponed = postponed.filter(|(_, why)| matches!(why, Waiver::Migration | Waiver::Upstream));
-    plan.factors.extend(postponed.map(|(factor, _)| *factor));
-    plan
-}
-
 pub(super) fn exclusion(plan: &Plan, user: &User) -> Option<Exclusion> {
     if !user.enabled || !user.is_active() {
         return Some(Exclusion::Account);
     }
-    match plan.refused? {
-        Refused::ByRule => plan.rule.as_ref().map(|rule| Exclusion::Rule(rule.id)),
+    match plan.refused()? {
+        Refused::ByRule => plan.rule().map(|rule| Exclusion::Rule(rule.id)),
         Refused::NoConsoleRole => Some(Exclusion::Role),
         Refused::NotInGroups | Refused::DomainNotAllowed => Some(Exclusion::Restriction),
         // These depend on the request, and not on the configuration.
@@ -181,16 +174,16 @@ pub(super) fn exclusion(plan: &Plan, user: &User) -> Option<Exclusion> {
 
 /// The refusals that are not exclusions.
 pub(super) fn refusal(plan: &Plan, user: &User) -> Option<Obstacle> {
-    Some(match plan.refused? {
+    Some(match plan.refused()? {
         Refused::TooManyGroups => Obstacle::TooManyGroups(user.origin.as_ref()?.directory),
-        Refused::MfaRequired => Obstacle::MfaRequired(plan.application.id),
+        Refused::MfaRequired => Obstacle::MfaRequired(plan.application().id),
         Refused::NoPin => Obstacle::NoPin,
         Refused::PasswordUnchecked => Obstacle::PasswordUnchecked,
         Refused::SameChannel => Obstacle::SameChannel,
-        Refused::NoStepUpPrompt => Obstacle::NoStepUpPrompt(plan.application.id),
-        Refused::UpstreamUntrusted => Obstacle::UpstreamUntrusted(plan.upstream?),
+        Refused::NoStepUpPrompt => Obstacle::NoStepUpPrompt(plan.application().id),
+        Refused::UpstreamUntrusted => Obstacle::UpstreamUntrusted(plan.upstream()?),
         Refused::NoStepUpToken => {
-            let last = plan.factors.last().and_then(|factor| factor.code_kinds());
+            let last = plan.factors().last().and_then(|factor| factor.code_kinds());
             Obstacle::Token(Holdings::OtherTokens, enrollable(plan, last.unwrap_or_default()))
         }
         _ => return None,
@@ -201,8 +194,8 @@ pub(super) fn refusal(plan: &Plan, user: &User) -> Option<Obstacle> {
 fn can_carry(plan: &Plan, kind: CodeKind) -> bool {
     match kind {
         CodeKind::Push => true,
-        _ if plan.has_certificate => false,
-        CodeKind::Passkey => plan.kind.has_sessions() || plan.may_ask_passkey(),
+        _ if plan.has_certificate() => false,
+        CodeKind::Passkey => plan.kind().has_sessions() || plan.may_ask_passkey(),
         _ => true,
     }
 }

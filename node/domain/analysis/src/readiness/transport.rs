@@ -33,10 +33,10 @@ pub(crate) fn client_obstacles(
 ) -> Vec<Obstacle> {
     let defect = defect(state, context.client, context.network.map(|it| it.method));
     let has_nothing =
-        plan.factors.is_empty() && !plan.enrols && !plan.is_proven_by_tls() && !plan.is_proven_by_client();
+        plan.factors().is_empty() && !plan.enrols() && !plan.is_proven_by_tls() && !plan.is_proven_by_client();
     let all = [
         defect.filter(|it| checks == Checks::All || *it == Obstacle::ClientDisabled),
-        (!plan.application.enabled).then_some(Obstacle::ApplicationDisabled(plan.application.id)),
+        (!plan.application().enabled).then_some(Obstacle::ApplicationDisabled(plan.application().id)),
         has_nothing.then_some(Obstacle::NothingToProve),
     ];
     all.into_iter().flatten().collect()
@@ -82,10 +82,10 @@ pub(super) fn password_defect(
     if !plan.asks_for_password() {
         return None;
     }
-    if let Some(upstream) = plan.upstream.and_then(|id| state.upstream(id)) {
+    if let Some(upstream) = plan.upstream().and_then(|id| state.upstream(id)) {
         return (!upstream.enabled).then_some(Obstacle::UpstreamDisabled(upstream.id));
     }
-    if !plan.has_prompts && user.is_password_due(&state.policy().passwords, context.now_ms) {
+    if !plan.has_prompts() && user.is_password_due(&state.policy().passwords, context.now_ms) {
         return Some(Obstacle::PasswordDue);
     }
     match context.network?.method {

@@ -87,19 +87,21 @@ impl Intruder<'_> {
 
     fn attempt(&self, state: &State, gains: &Gains, by: &Approach, question: &LoginContext<'_>) -> Option<Vec<Entry>> {
         let (mut plan, client, mut found) = (self.plan(state, question)?, question.client.id, Vec::new());
-        if question.device.is_some() && plan.device.is_none() {
+        if question.device.is_some() && plan.device().is_none() {
             return Some(found);
         }
         // A passkey logs in without the enrolment that any other login would lead to.
-        let by_passkey = (plan.enrols && plan.takes_passkey).then(|| plan.clone().by_passkey());
-        plan.takes_passkey &= by_passkey.is_none();
+        let by_passkey = (plan.enrols() && plan.takes_passkey()).then(|| plan.clone().by_passkey());
+        if by_passkey.is_some() {
+            plan = plan.without_passkey();
+        }
         for plan in [&plan].into_iter().chain(&by_passkey) {
-            let action = if plan.enrols { Action::Enrol } else { Action::LogIn };
+            let action = if plan.enrols() { Action::Enrol } else { Action::LogIn };
             found.extend(logins(state, plan, question, gains).iter().map(|login| Entry {
                 step: by.step(action(client), login.fix(plan, question, gains)),
                 things: login.things,
                 enrollable: enrollable(state, plan, question, login),
-                spends_invitation: plan.kind == ClientKind::Portal || (plan.enrols && plan.asks_for_code()),
+                spends_invitation: plan.kind() == ClientKind::Portal || (plan.enrols() && plan.asks_for_code()),
                 opens_role: opens_role(state, plan, question, login),
                 strength: match self.tracks_ceilings {
                     true => login.enrolling_strength(state, plan),
@@ -122,13 +124,14 @@ impl Intruder<'_> {
 /// The sets of tokens that are worth enrolling after this login. A token makes an email address count for less, so the
 /// addresses are tried alone too.
 fn enrollable(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &Login<'_>) -> Vec<Vec<TokenKind>> {
-    let Some(user) = question.user.filter(|_| plan.device.is_none()) else {
+    let Some(user) = question.user.filter(|_| plan.device().is_none()) else {
         return Vec::new();
     };
-    if plan.enrols {
+    if plan.enrols() {
         return vec![vec![TokenKind::DEFAULT]];
     }
-    if !plan.kind.controls_accounts() || !is_enough_to_enrol(state, plan.kind, user, login.proven(plan).into_iter()) {
+    if !plan.kind().controls_accounts() || !is_enough_to_enrol(state, plan.kind(), user, login.proven(plan).into_iter())
+    {
         return Vec::new();
     }
     let mut all = Vec::from(ENROLLABLE);

@@ -39,7 +39,7 @@ pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &LoginContext<
 pub(super) fn replays(state: &State, plan: &Plan, question: &LoginContext<'_>, gains: &Gains) -> Vec<Capabilities> {
     let is_served =
         |it: &&IsolationOptions| it.level.accepts(CodeKind::Totp) && question.user.is_some_and(|user| it.admits(user));
-    let is_local = !plan.enrols && plan.application.approval.is_none();
+    let is_local = !plan.enrols() && plan.application().approval.is_none();
     let Some(options) = question
         .client
         .isolation
@@ -68,8 +68,7 @@ fn logins_by<'a>(
     let Some(user) = question.user else {
         return Vec::new();
     };
-    let mut plan = plan.clone();
-    plan.enrols = false;
+    let plan = plan.clone().before_enrolment();
     let needs_pin = user.pin_by(state.policy()).is_some();
     let cost = |token: &Token| {
         let thing = Some(gives_code(token)?).filter(|_| !gains.tokens.contains(&token.id));
@@ -83,14 +82,14 @@ fn logins_by<'a>(
     let tokens = Vec::from_iter(askable.filter_map(|token| Some((token, cost(token)?))));
     let password = Capabilities::from_iter((!gains.has_password).then_some(Capability::Password));
     let always = Capabilities::default()
-        .with(plan.application.approval.as_ref().map(|_| Capability::Approval))
-        .with(plan.has_certificate.then_some(Capability::Certificate))
+        .with(plan.application().approval.as_ref().map(|_| Capability::Approval))
+        .with(plan.has_certificate().then_some(Capability::Certificate))
         .with(plan.waives(Waiver::Upstream).then_some(Capability::Token))
-        .with(plan.device.map(|_| Capability::TrustedBrowser))
+        .with(plan.device().map(|_| Capability::TrustedBrowser))
         .with(
             password
                 .iter()
-                .filter(|_| question.client.checks_password() && !plan.has_certificate),
+                .filter(|_| question.client.checks_password() && !plan.has_certificate()),
         );
     let mut found: Vec<Login<'a>> = Vec::new();
     for subset in password.with(tokens.iter().flat_map(|(_, cost)| cost.iter())).subsets() {
@@ -101,7 +100,7 @@ fn logins_by<'a>(
         let usable = tokens.iter().filter(|(_, cost)| things.includes(*cost));
         let tokens = Vec::from_iter(usable.map(|(token, _)| *token));
         let proof = Proof {
-            has_password: things.includes(password) && (plan.upstream.is_some() || has_password(state, user)),
+            has_password: things.includes(password) && (plan.upstream().is_some() || has_password(state, user)),
             codes: tokens.iter().map(|token| ProvenCode::of(token)).collect(),
             ..Proof::default()
         };
@@ -121,28 +120,28 @@ impl<'a> Login<'a> {
     /// Those of its tokens that the plan asks for.
     pub fn proven(&self, plan: &Plan) -> Vec<&'a Token> {
         let is_proven = |token: &&Token| {
-            let is_asked = plan.factors.iter().any(|it| it.is_met(token.kind.code_kind(), true));
-            is_asked || (plan.takes_passkey && token.kind == TokenKind::Passkey)
+            let is_asked = plan.factors().iter().any(|it| it.is_met(token.kind.code_kind(), true));
+            is_asked || (plan.takes_passkey() && token.kind == TokenKind::Passkey)
         };
         self.tokens.iter().copied().filter(is_proven).collect()
     }
 
     /// The setting that makes this login as weak as it is; none if it takes a token and something else.
     pub fn fix(&self, plan: &Plan, question: &LoginContext<'_>, gains: &Gains) -> Option<Fix> {
-        let (application, has_no_code) = (plan.application.id, !plan.asks_for_code());
-        if plan.enrols && plan.kind == ClientKind::SecondFactor {
+        let (application, has_no_code) = (plan.application().id, !plan.asks_for_code());
+        if plan.enrols() && plan.kind() == ClientKind::SecondFactor {
             return Some(Fix::FirstFactor(question.client.id));
         }
         let is_too_weak = |token: &&Token| {
-            gains.tokens.contains(&token.id) && plan.required_code.is_some_and(|it| !token.reaches(it.strength))
+            gains.tokens.contains(&token.id) && plan.required_code().is_some_and(|it| !token.reaches(it.strength))
         };
-        if plan.application.accept_self_enrolled && self.tokens.iter().any(is_too_weak) {
+        if plan.application().accept_self_enrolled && self.tokens.iter().any(is_too_weak) {
             return Some(Fix::SelfEnrolled(application));
         }
-        if has_no_code && plan.device.is_none() && (plan.enrols || plan.kind == ClientKind::Portal) {
+        if has_no_code && plan.device().is_none() && (plan.enrols() || plan.kind() == ClientKind::Portal) {
             return Some(Fix::PasswordEnrolment);
         }
-        let by_waiver = plan.waived.iter().find_map(|(factor, waiver)| match waiver {
+        let by_waiver = plan.waived().iter().find_map(|(factor, waiver)| match waiver {
             Waiver::Station => Some(Fix::RememberedStations(question.client.id)),
             Waiver::Certificate => factor.code_kinds().map(|_| Fix::CertificateAlone(question.client.id)),
             Waiver::TrustedNetwork => Some(Fix::TrustedNetworks(question.client.id)),
@@ -152,15 +151,15 @@ impl<'a> Login<'a> {
                 None
             }
         });
-        let elsewhere = usize::from(plan.has_certificate || plan.waives(Waiver::Upstream));
+        let elsewhere = usize::from(plan.has_certificate() || plan.waives(Waiver::Upstream));
         let is_single =
-            plan.is_proven_by_client() || (plan.factors.len() + elsewhere < 2 && !question.client.checks_password());
+            plan.is_proven_by_client() || (plan.factors().len() + elsewhere < 2 && !question.client.checks_password());
         let is_sent = self.things.contains(Capability::Mailbox) || self.things.contains(Capability::PhoneNumber);
         let is_weak = (is_single || is_sent) && !self.things.contains(Capability::Passkey);
         let setting = plan
-            .rule
+            .rule()
             .as_ref()
-            .map_or(Fix::of_factors(&plan.application), |rule| Fix::Rule(rule.id));
+            .map_or(Fix::of_factors(plan.application()), |rule| Fix::Rule(rule.id));
         by_waiver.or(is_weak.then_some(setting))
     }
 }

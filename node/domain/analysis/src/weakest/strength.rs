@@ -11,7 +11,7 @@ impl Login<'_> {
     /// Whether the client is told at least what it has requested. Without a step-up, a plan accepts weaker logins too.
     pub fn meets_request(&self, state: &State, plan: &Plan, question: &LoginContext<'_>) -> bool {
         // A portal requests only an invitation, and accepts every login that satisfies its plan.
-        let Some(requested) = question.requested.filter(|_| plan.kind != ClientKind::Portal) else {
+        let Some(requested) = question.requested.filter(|_| plan.kind() != ClientKind::Portal) else {
             return true;
         };
         let rating = question.client.saml().and_then(|saml| saml.mfa_rating);
@@ -33,7 +33,7 @@ impl Login<'_> {
     fn proofs(&self, state: &State, plan: &Plan) -> Vec<Proof> {
         let mut tokens = self.proven(plan);
         tokens.retain(|token| plan.check_passkey(state, token).is_ok());
-        let codes = plan.factors.iter().filter_map(|factor| factor.code_kinds()).count();
+        let codes = plan.factors().iter().filter_map(|factor| factor.code_kinds()).count();
         let together = if codes > 1 { tokens.len().max(1) } else { 1 };
         let proofs = tokens.chunks(together).map(|tokens| Proof {
             has_password: self.has_password && plan.asks_for_password(),

@@ -306,14 +306,14 @@ fn bypasses_directory(state: &State, login: &Login, plan: &impl LazyPlan) -> boo
     let options = login.client.radius();
     let has_upstream = options.password_upstream.or(options.migration_upstream).is_some();
     let has_certificate = (login.request.network.as_ref()).is_some_and(|it| it.certificate.is_some());
-    let is_bypass = |plan: &Plan| plan.has_certificate || plan.upstream.is_some();
+    let is_bypass = |plan: &Plan| plan.has_certificate() || plan.upstream().is_some();
     login.client.is_second_factor_only()
         || resumed(state, login).is_some()
         || ((has_upstream || has_certificate) && plan.as_ref().is_some_and(is_bypass))
 }
 
 fn is_blocked(plan: &impl LazyPlan) -> bool {
-    (plan.as_ref()).is_none_or(|plan| plan.refused == Some(Refused::NetworkBlocked))
+    (plan.as_ref()).is_none_or(|plan| plan.refused() == Some(Refused::NetworkBlocked))
 }
 
 fn lookup_deadline(login: &Login) -> Instant {

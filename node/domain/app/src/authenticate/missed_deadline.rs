@@ -24,7 +24,7 @@ impl Authenticator {
         }
         let context = LoginContext::of_request(&login.client, Some(user.as_ref()), &login.request, now_ms);
         let plan = plan::plan(state, &context)?;
-        (plan.deadline?.has_passed(now_ms) && plan.asks_for_code()).then_some(user.id)
+        (plan.deadline()?.has_passed(now_ms) && plan.asks_for_code()).then_some(user.id)
     }
 
     pub(super) async fn note_missed_deadline(&self, login: &Login, user: UserId) {

@@ -92,7 +92,7 @@ impl Authenticator {
         address: Option<&UserName>,
     ) -> Result<Option<Claim>, Silence> {
         let plan = login::plan_for(state, &login.request, None);
-        if plan.is_none_or(|plan| plan.refused == Some(Refused::NetworkBlocked)) {
+        if plan.is_none_or(|plan| plan.refused() == Some(Refused::NetworkBlocked)) {
             return Ok(Some(Claim::Unusable));
         }
         if !self.may_guess_at_directory(login) {

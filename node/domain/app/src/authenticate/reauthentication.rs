@@ -54,7 +54,7 @@ impl Authenticator {
         };
         let (location, rating) = self.assess(&state, &context, None, false);
         (context.location, context.rating) = (location, rating.as_ref());
-        plan(&state, &context).filter(|plan| plan.is_resumed && access.client.radius().methods.contains(&method))?;
+        plan(&state, &context).filter(|plan| plan.is_resumed() && access.client.radius().methods.contains(&method))?;
         Some(Resumable {
             id,
             user_name: user.name.to_string().into_bytes(),

@@ -116,7 +116,7 @@ impl Authenticator {
     fn referral(&self, state: &State, asked: &Asked, user: UserId) -> Option<Box<str>> {
         let user: &User = state.user(user).filter(|user| needs_first_token(state, user))?;
         let plan = plan(state, &self.context_of(state, asked, &asked.client, Some(user)))?;
-        (plan.kind == ClientKind::Radius && plan.application.has_grace_period())
+        (plan.kind() == ClientKind::Radius && plan.application().has_grace_period())
             .then(|| state.referral(user, "You need a second factor.").into())
     }
 
@@ -152,7 +152,7 @@ impl Authenticator {
         };
         let login = Login {
             client: context.client,
-            application: &plan.application,
+            application: plan.application(),
             user: context.user,
         };
         let mut reply = rules(state, &login, ReplyKind::Accept);

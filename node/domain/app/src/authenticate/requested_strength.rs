@@ -45,7 +45,7 @@ impl RequestedStrength {
             requested: Some(self.preferred),
             ..*context
         };
-        let falls_short = |_: &Strength| plan(state, &context).is_some_and(|it| it.shortfall.is_some());
+        let falls_short = |_: &Strength| plan(state, &context).is_some_and(|it| it.shortfall().is_some());
         self.fallback.filter(falls_short).unwrap_or(self.preferred)
     }
 }

@@ -31,6 +31,6 @@ impl Sessions {
             ..LoginContext::of_client(client, self.now_ms())
         };
         let plan = plan(&state, &context)?;
-        plan.asks_for_password().then_some(plan.typed_before)
+        plan.asks_for_password().then_some(plan.typed_before())
     }
 }

@@ -79,8 +79,8 @@ impl Sessions {
     pub fn sso_coverage(&self, sso: &SingleSignOn, client: &Client, entry: &SignIn<'_>) -> SsoCoverage {
         match self.plan_by_sso(sso, client, entry) {
             None => SsoCoverage::Nothing,
-            Some(plan) if plan.application.approval.is_some() => SsoCoverage::NeedsApproval,
-            Some(plan) if plan.factors.is_empty() => SsoCoverage::Everything,
+            Some(plan) if plan.application().approval.is_some() => SsoCoverage::NeedsApproval,
+            Some(plan) if plan.factors().is_empty() => SsoCoverage::Everything,
             Some(_) => SsoCoverage::SomeFactors,
         }
     }
@@ -89,8 +89,8 @@ impl Sessions {
     /// session covers nothing, or if a trusted browser would replace a code.
     #[must_use]
     pub fn sso_proven_ms(&self, sso: &SingleSignOn, client: &Client, entry: &SignIn<'_>) -> u64 {
-        let plan = self.plan_by_sso(sso, client, entry).filter(|it| it.device.is_none());
-        plan.and_then(|plan| plan.sso).map_or(0, |covered| covered.proven_ms)
+        let plan = self.plan_by_sso(sso, client, entry).filter(|it| it.device().is_none());
+        plan.and_then(|plan| Some(plan.sso()?.proven_ms)).unwrap_or(0)
     }
 
     /// None if the session covers no factor.
@@ -107,7 +107,7 @@ impl Sessions {
             .assess(&state, &context, Some(self.seen_browser(entry)), false);
         (context.location, context.rating) = (location, rating.as_ref());
         context.requested = entry.requested.map(|it| it.choose(&state, &context));
-        plan(&state, &context).filter(|plan| plan.sso.is_some())
+        plan(&state, &context).filter(|plan| plan.sso().is_some())
     }
 
     /// Ends the session of a cookie, even one that has been idle for too long, with its sessions at all clients.

@@ -68,7 +68,7 @@ impl AwaitApprovers {
 
     /// Whether the login can continue in another packet.
     pub fn can_challenge(&self) -> bool {
-        self.attempt.plan.has_prompts
+        self.attempt.plan.has_prompts()
     }
 
     /// Whether there is nothing left to wait for.

@@ -23,7 +23,7 @@ impl Attempt {
     /// Two codes that were spied out would work for an hour, so this needs the password, and is not for administrators.
     pub(super) fn may_fix_clock(&self) -> bool {
         let is_ordinary = self.user().is_some_and(|user| user.role == Role::User);
-        self.plan.kind.has_browser() && self.level >= Level::SECOND && self.plan.follows_password() && is_ordinary
+        self.plan.kind().has_browser() && self.level >= Level::SECOND && self.plan.follows_password() && is_ordinary
     }
 
     /// What two consecutive codes of a token with a clock use up.

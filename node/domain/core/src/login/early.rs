@@ -31,19 +31,20 @@ const PASSWORD: &str = "Enter your password";
 /// Whether the input is a code that has to be kept until the password arrives.
 pub(super) fn is_early(attempt: &Attempt) -> bool {
     match &attempt.conversation {
-        None => attempt.plan.typed_before > 0 && attempt.plan.has_prompts && is_alone(attempt),
-        Some(former) => former.is_unjudged() && former.kept.len() < attempt.plan.typed_before,
+        None => attempt.plan.typed_before() > 0 && attempt.plan.has_prompts() && is_alone(attempt),
+        Some(former) => former.is_unjudged() && former.kept.len() < attempt.plan.typed_before(),
     }
 }
 
 /// How many codes this Safe login would keep if it were stepped up, because the step-up adds the password.
 pub(super) fn kept_in_step_up(state: &State, context: &LoginContext<'_>, usual: &Plan) -> usize {
-    let may_add_password = usual.application.risk.as_ref().is_some_and(|it| it.password) && !usual.asks_for_password();
-    if !may_add_password || !usual.has_prompts || context.rating.is_none_or(|it| it.level != RiskLevel::Safe) {
+    let may_add_password =
+        usual.application().risk.as_ref().is_some_and(|it| it.password) && !usual.asks_for_password();
+    if !may_add_password || !usual.has_prompts() || context.rating.is_none_or(|it| it.level != RiskLevel::Safe) {
         return 0;
     }
     let rating = Some(&Rating::assumed_low());
-    plan(state, &LoginContext { rating, ..*context }).map_or(0, |stepped| stepped.typed_before)
+    plan(state, &LoginContext { rating, ..*context }).map_or(0, |stepped| stepped.typed_before())
 }
 
 /// The challenge that follows a wrong first code of such a login, which then continues as a step-up. A reject would show
@@ -93,7 +94,7 @@ pub(super) fn keep(attempt: &Attempt) -> Step {
     // A code always fits. Input that is too long is no code, and a placeholder that matches nothing is kept instead.
     let fits = taken + typed.len() <= limits::KEPT_BYTES;
     kept.push(TypedInput::new(if fits { &typed } else { b"-" }));
-    let prompt = next_prompt(attempt, kept.len() < attempt.plan.typed_before);
+    let prompt = next_prompt(attempt, kept.len() < attempt.plan.typed_before());
     let conversation = attempt.conversation_unjudged(kept.into());
     Step::challenge(conversation, prompt)
 }

@@ -119,7 +119,7 @@ fn is_written(factor: Factor, account: Option<&Account>, typed: &[u8], agrees: i
 
 /// The step that checks the input.
 pub(super) fn ask(factor: Factor, machine: Machine) -> Step {
-    let is_checked_elsewhere = machine.attempt.directory.is_some() || machine.attempt.plan.upstream.is_some();
+    let is_checked_elsewhere = machine.attempt.directory.is_some() || machine.attempt.plan.upstream().is_some();
     match factor {
         // A directory or an upstream also counts wrong passwords and locks accounts, so it is not asked while the user
         // has to wait here.

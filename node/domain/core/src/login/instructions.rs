@@ -109,7 +109,7 @@ fn entry(
     }
     let plan = plan(state, &LoginContext::of_user(client, user, now_ms))?;
     plan.check_without_factors(Ok(())).ok()?;
-    let accepted = match plan.application.codes()[..] {
+    let accepted = match plan.application().codes()[..] {
         [only] if plan.asks_for_password() => only,
         _ => return None,
     };
@@ -133,7 +133,7 @@ fn entry(
         PasscodeSplit::At(character) => char::from(character).to_string(),
         PasscodeSplit::ByToken | PasscodeSplit::Length(_) => String::new(),
     };
-    let entry = match (is_pap, plan.typed_before) {
+    let entry = match (is_pap, plan.typed_before()) {
         (false, _) => CodeEntry::AfterName(format!("{},{code}", user.name)),
         (true, 0) => CodeEntry::WithPassword(format!("{password}{gap}{code}")),
         (true, _) => CodeEntry::WithPassword(format!("{code}{gap}{password}")),

@@ -46,7 +46,7 @@ impl Machine {
         if attempt.is_blocked() {
             return attempt.fail(Failure::NetworkBlocked);
         }
-        if attempt.has_lost_tls_session() && attempt.plan.refused == Some(Refused::OuterName) {
+        if attempt.has_lost_tls_session() && attempt.plan.refused() == Some(Refused::OuterName) {
             return attempt.fail(Failure::OuterNameMismatch);
         }
         if attempt.has_lost_sso() || attempt.has_lost_tls_session() {
@@ -65,7 +65,7 @@ impl Machine {
         let due = attempt.due();
         let is_untyped = attempt.conversation.is_none() && attempt.typed().is_empty() && !attempt.is_hidden;
         // What was proven beforehand stands for the password, so the login begins with what would follow that.
-        if is_untyped && attempt.plan.kind.follows_first_factor() && (attempt.plan.enrols || !due.is_empty()) {
+        if is_untyped && attempt.plan.kind().follows_first_factor() && (attempt.plan.enrols() || !due.is_empty()) {
             return continue_login(attempt, &[], due.first().copied());
         }
         if let Some(first) = due.first().filter(|_| is_untyped) {
@@ -213,13 +213,13 @@ impl Machine {
 
 /// Whether this is the first packet of a login by single sign-on, in which the user has entered nothing.
 fn starts_by_sso(attempt: &Attempt) -> bool {
-    attempt.plan.sso.is_some() && attempt.conversation.is_none()
+    attempt.plan.sso().is_some() && attempt.conversation.is_none()
 }
 
 /// What follows once all input was right: the accept, a first token, or a challenge for the next factor.
 pub(super) fn continue_login(attempt: Box<Attempt>, proofs: &[Proven], next: Option<Factor>) -> Step {
     match next {
-        None if attempt.plan.enrols => enrolling::begin(attempt, proofs),
+        None if attempt.plan.enrols() => enrolling::begin(attempt, proofs),
         None => attempt.succeed(proofs),
         Some(next) => welcome::lead(&attempt, proofs, next).unwrap_or_else(|| challenge(attempt, proofs, next)),
     }
@@ -234,7 +234,7 @@ pub(super) fn challenge(attempt: Box<Attempt>, proven: &[Proven], next: Factor) 
     let missing = || factor::missing(next, account).filter(|_| !may_scan && !attempt.takes_passkey(next));
     let futile = attempt.barred_after(proven).or_else(missing);
     if let Some(failure) = futile {
-        let is_known = !proven.is_empty() || attempt.plan.sso.is_some() || attempt.plan.kind.follows_first_factor();
+        let is_known = !proven.is_empty() || attempt.plan.sso().is_some() || attempt.plan.kind().follows_first_factor();
         return fail_before(attempt, failure, is_known.then_some(next));
     }
     if may_scan && attempt.scan.is_some() {
@@ -247,8 +247,8 @@ pub(super) fn challenge(attempt: Box<Attempt>, proven: &[Proven], next: Factor) 
     };
     // A phone can also be asked without a challenge: then the reply waits for its answer.
     let is_phone = obvious.as_ref().is_some_and(|token| token.kind == TokenKind::Push);
-    if !attempt.plan.has_prompts && !is_phone {
-        let failure = match attempt.plan.has_certificate {
+    if !attempt.plan.has_prompts() && !is_phone {
+        let failure = match attempt.plan.has_certificate() {
             true if attempt.level >= Level::FOURTH => Failure::NoPushToken,
             true => Failure::NoToken,
             false if attempt.plan.is_at_step_up(proven.len()) => Failure::NoStepUpPrompt,
@@ -268,7 +268,7 @@ pub(super) fn challenge(attempt: Box<Attempt>, proven: &[Proven], next: Factor) 
 /// token is missing for that factor.
 pub(super) fn fail_before(attempt: Box<Attempt>, failure: Failure, next: Option<Factor>) -> Step {
     // Without challenges, nothing else tells a RADIUS user that the password was right.
-    let may_tell = attempt.plan.has_prompts || attempt.plan.kind != ClientKind::Radius;
+    let may_tell = attempt.plan.has_prompts() || attempt.plan.kind() != ClientKind::Radius;
     let kinds = next
         .and_then(|next| next.code_kinds())
         .filter(|_| may_tell && failure == Failure::NoToken);

@@ -30,7 +30,7 @@ pub(super) fn forbidden_method(attempt: &Attempt) -> Option<Failure> {
         .map_or(RadiusMethod::Pap, |it| it.method)
     {
         _ if matches!(attempt.request.credential, Credential::Refused(_)) => None,
-        _ if attempt.plan.refused == Some(Refused::PasswordUnchecked) => Some(Failure::PasswordUnchecked),
+        _ if attempt.plan.refused() == Some(Refused::PasswordUnchecked) => Some(Failure::PasswordUnchecked),
         method if attempt.client.radius().methods.contains(&method) => None,
         RadiusMethod::Chap => Some(Failure::ChapUsed),
         RadiusMethod::Mschapv2 => Some(Failure::MsChapUsed),
@@ -63,11 +63,11 @@ impl Attempt {
 
     /// Whether the login resumes a TLS session that has stopped being enough since the handshake started.
     pub(super) fn has_lost_tls_session(&self) -> bool {
-        !self.plan.is_resumed && self.request.network.as_ref().is_some_and(|it| it.session.is_some())
+        !self.plan.is_resumed() && self.request.network.as_ref().is_some_and(|it| it.session.is_some())
     }
 
     pub(super) fn has_method_without_prompts(&self) -> bool {
-        self.request.network.is_some() && !self.plan.has_prompts
+        self.request.network.is_some() && !self.plan.has_prompts()
     }
 
     /// The name is repeated in every packet of a conversation, but its code counts only in the first.
@@ -84,7 +84,7 @@ impl Attempt {
 impl CheckPassword {
     /// The upstream to ask in place of the user's own password store.
     pub fn upstream(&self) -> Option<UpstreamId> {
-        self.machine.attempt.plan.upstream
+        self.machine.attempt.plan.upstream()
     }
 
     /// The State of the upstream's challenge, if the input answers one.
@@ -106,7 +106,7 @@ impl CheckPassword {
     /// Passes the upstream's challenge on to the user.
     pub fn relay_challenge(self, state: &[u8], prompt: &str) -> Step {
         let attempt = &self.machine.attempt;
-        let can_relay = attempt.plan.has_prompts && state.len() <= limits::UPSTREAM_STATE_BYTES;
+        let can_relay = attempt.plan.has_prompts() && state.len() <= limits::UPSTREAM_STATE_BYTES;
         match (attempt.barred(), attempt.user()) {
             (None, Some(user)) if can_relay => {
                 let conversation = Conversation {
@@ -122,7 +122,7 @@ impl CheckPassword {
 
     /// Whether the user can be asked for more input during this login.
     pub fn has_prompts(&self) -> bool {
-        self.machine.attempt.plan.has_prompts
+        self.machine.attempt.plan.has_prompts()
     }
 
     /// Rejects the login because the password cannot be checked.
@@ -136,11 +136,11 @@ impl MatchCode {
     /// None if no device can have saved it. Any administrative change to the user makes it a new input.
     pub fn saved_input(&self) -> Option<Zeroizing<Vec<u8>>> {
         let attempt = &self.machine.attempt;
-        let may_be_saved = attempt.conversation.is_none() && attempt.plan.kind.signs_repetitions();
+        let may_be_saved = attempt.conversation.is_none() && attempt.plan.kind().signs_repetitions();
         let user = attempt
             .user()
             .filter(|_| may_be_saved && attempt.level >= Level::FOURTH)?;
-        let whose = crate::values::codec::to_bytes(&(user.id, user.revision, attempt.plan.application.id));
+        let whose = crate::values::codec::to_bytes(&(user.id, user.revision, attempt.plan.application().id));
         let (field, password) = (attempt.typed(), self.machine.proven_password().unwrap_or(0..0));
         Some(Zeroizing::new(
             [&whose[..], &field[..password.start], &field[password.end..]].concat(),

@@ -121,7 +121,7 @@ fn proof(state: &State, attempt: &Attempt, answer: PasskeyAnswer) -> Result<Code
         .token(id)
         .filter(|it| it.user == user.id)
         .ok_or(Failure::NoToken)?;
-    if !attempt.plan.takes_passkey && attempt.conversation.is_none() {
+    if !attempt.plan.takes_passkey() && attempt.conversation.is_none() {
         return Err(Failure::PasskeyNotAccepted);
     }
     Ok(CodeProof {

@@ -141,7 +141,7 @@ impl Conversation {
 
 /// Whether a first packet asks for a QR code, and may have one.
 pub(super) fn is_wanted(attempt: &Attempt) -> bool {
-    let first = attempt.plan.factors.first();
+    let first = attempt.plan.factors().first();
     has_word(attempt) && first.is_some_and(|first| is_shown(attempt, *first)) && !attempt.is_blocked()
 }
 
@@ -187,7 +187,7 @@ pub(super) fn resume(state: &State, mut attempt: Box<Attempt>, conversation: Con
     (attempt.scan, attempt.method) = (Some(scan), Method::QrCode);
     // Now that the user is known, a rule may have chosen an application that asks for more.
     super::approval::take_over(state, attempt, |attempt| {
-        match (scan.says, attempt.plan.factors.first().copied()) {
+        match (scan.says, attempt.plan.factors().first().copied()) {
             _ if state.is_spent(id) => attempt.fail(Failure::Voided),
             (PhoneVerdict::No, _) => attempt.fail(Failure::PhoneDenied),
             (PhoneVerdict::Nothing, _) => attempt.fail(Failure::PhoneSilent),

@@ -36,7 +36,7 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Readings {
         Modes { one_step, two_step, .. } => (one_step, two_step),
     };
     // Only a first field can contain codes before the password; later ones arrive on their own.
-    let side = match attempt.plan.typed_before > 0 && attempt.conversation.is_none() {
+    let side = match attempt.plan.typed_before() > 0 && attempt.conversation.is_none() {
         true => Side::Front,
         false => Side::End,
     };
@@ -46,12 +46,12 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Readings {
         false => Readings::new(),
     };
     // The user cannot know about a step-up, and has probably entered only the usual factors.
-    let usual = attempt.plan.step_up.as_ref().map_or(0, |it| it.usual_factors);
+    let usual = attempt.plan.step_up().map_or(0, |it| it.usual_factors);
     if one_step && attempt.conversation.is_none() && (2..due.len()).contains(&usual) {
         readings.insert_many(0, joined(attempt, side, *first, &due[1..usual], whole.clone()));
     }
     // A device that re-authenticates sends the saved field again, including the code that is no longer needed.
-    let waived = attempt.plan.waived.iter();
+    let waived = attempt.plan.waived().iter();
     let saved = Vec::from_iter(waived.filter_map(|(code, why)| (*why == Waiver::Station).then_some(*code)));
     if one_step && !saved.is_empty() {
         readings = joined(attempt, side, *first, &saved, whole.clone());

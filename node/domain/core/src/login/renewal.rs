@@ -69,7 +69,7 @@ pub(super) fn begin(attempt: Box<Attempt>, proofs: &[Proven], next: Option<Facto
     if let Some(failure) = attempt.barred().or_else(lacking) {
         return super::machine::fail_before(attempt, failure, next);
     }
-    if !attempt.plan.has_prompts {
+    if !attempt.plan.has_prompts() {
         return attempt.fail(Failure::PasswordExpired);
     }
     let why = match account.user.must_change_password {

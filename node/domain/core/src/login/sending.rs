@@ -182,7 +182,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
                 Sent::Link(_, question, _) => Some(question),
                 _ => None,
             },
-            mails_links: attempt.plan.mails_links,
+            mails_links: attempt.plan.mails_links(),
             number,
             choices: addresses(attempt, asked, proofs).iter().map(choice).collect(),
             qr: None,

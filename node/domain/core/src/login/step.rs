@@ -359,7 +359,7 @@ impl SendCode {
 
     /// Whether a challenge follows, which says what was sent.
     pub fn has_prompt(&self) -> bool {
-        self.attempt.plan.has_prompts
+        self.attempt.plan.has_prompts()
     }
 
     /// Whether the token is asked a question: a phone, or an email address by a link.
@@ -405,7 +405,7 @@ impl SendCode {
     /// Continues with the outcome.
     pub fn answer(self, outcome: &Outcome) -> Step {
         match outcome {
-            Outcome::Queued { code } if self.is_question() => match self.attempt.plan.has_prompts {
+            Outcome::Queued { code } if self.is_question() => match self.attempt.plan.has_prompts() {
                 true => Step::ShowNumber(ShowNumber::new(self, *code)),
                 false => Step::HearPhone(AwaitPhone::new(self, *code)),
             },
@@ -416,7 +416,7 @@ impl SendCode {
     }
 
     fn challenge(self) -> Step {
-        let Some(user) = self.attempt.user().filter(|_| self.attempt.plan.has_prompts) else {
+        let Some(user) = self.attempt.user().filter(|_| self.attempt.plan.has_prompts()) else {
             return self.attempt.fail(Failure::CodeSent);
         };
         let sent = match self.is_undeliverable {
@@ -433,7 +433,7 @@ impl SendCode {
         let another = sending::others(&self.attempt, self.factor, &self.proofs)
             || self.attempt.takes_passkey(self.factor)
             || qr::is_offered(&self.attempt, self.factor, &self.proofs);
-        let may_continue = another && !self.chosen && self.attempt.plan.has_prompts;
+        let may_continue = another && !self.chosen && self.attempt.plan.has_prompts();
         let Some(user) = self.attempt.user().filter(|_| may_continue) else {
             let is_quiet = self.attempt.account.as_ref().is_some_and(|account| account.is_quiet);
             return self.attempt.fail(match is_quiet && self.token.kind == TokenKind::Push {

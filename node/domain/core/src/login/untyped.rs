@@ -18,7 +18,7 @@ use crate::{
 /// field empty.
 pub(super) fn begin(attempt: Box<Attempt>, first: Factor) -> ControlFlow<Step, Box<Attempt>> {
     match address(&attempt, first) {
-        Some(token) if attempt.plan.has_prompts && sending::has_advance_code(&attempt, &token) => {
+        Some(token) if attempt.plan.has_prompts() && sending::has_advance_code(&attempt, &token) => {
             ControlFlow::Break(machine::challenge(attempt, &[], first))
         }
         Some(token) => {

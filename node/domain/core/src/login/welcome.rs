@@ -74,7 +74,7 @@ fn enrolment_plan(state: &State, portal: &Portal, user: &User, assumes_invitatio
         .client(portal.client)
         .filter(|_| has_methods && admits(state, portal, user));
     let plan = plan::plan(state, &LoginContext::of_user(client?, user, now_ms))?;
-    let is_allowed_elsewhere = plan.passed.iter().any(|(id, why)| {
+    let is_allowed_elsewhere = plan.passed().iter().any(|(id, why)| {
         matches!(why, Mismatch::NoAddress | Mismatch::Place)
             && state
                 .rule(*id)
@@ -88,7 +88,7 @@ fn enrolment_plan(state: &State, portal: &Portal, user: &User, assumes_invitatio
             || ready.iter().any(|token| kinds.suit(token.kind.code_kind()))
     };
     let has_codes = plan
-        .factors
+        .factors()
         .iter()
         .filter_map(|factor| factor.code_kinds())
         .all(can_prove);
@@ -112,25 +112,25 @@ pub(super) fn signpost(state: &State, plan: &Plan, account: &Account, now_ms: u6
         };
         // A page can ask for a passkey.
         let has_passkey = state.tokens_of(account.user.id).any(|it| it.kind == TokenKind::Passkey);
-        is_new && !(has_passkey && plan.kind.has_sessions())
+        is_new && !(has_passkey && plan.kind().has_sessions())
     };
     let mut tokens = account.tokens.iter();
     let is_needed = tokens.all(|token| token.kind == TokenKind::Registration || method::is_used_up(token))
         && lacks_factor()
-        && plan.has_prompts
-        && plan.kind != ClientKind::Portal;
+        && plan.has_prompts()
+        && plan.kind() != ClientKind::Portal;
     if !is_needed || !plan.asks_for_code() {
         return None;
     }
     let user = &*account.user;
-    let is_invitable = !plan.kind.has_sessions() && state.invites_at_sign_in(user, now_ms);
+    let is_invitable = !plan.kind().has_sessions() && state.invites_at_sign_in(user, now_ms);
     // A token that only a password has enrolled would be rejected at a step-up.
-    let accepts_any = plan.required_code.is_none() || plan.application.accept_self_enrolled;
+    let accepts_any = plan.required_code().is_none() || plan.application().accept_self_enrolled;
     let portal = state.portals().find(|portal| {
         enrolment_plan(state, portal, user, is_invitable, now_ms).is_some_and(|it| accepts_any || it.asks_for_code())
     });
     // A page sends the invitation or names the helpdesk itself, after the reject.
-    if portal.is_none() && plan.kind.has_sessions() {
+    if portal.is_none() && plan.kind().has_sessions() {
         return None;
     }
     // A portal that accepts a password alone counts only the link of an invitation, which not every user can get.
@@ -152,7 +152,7 @@ pub(super) fn lead(attempt: &Attempt, proofs: &[Proven], next: Factor) -> Option
     let mut kinds = next.code_kinds()?.iter();
     let is_offered = kinds.any(|kind| kind != CodeKind::Passkey && signpost.portal.offers(kind));
     let mut conversation = attempt.conversation_after(user, proofs);
-    let has_password = attempt.has_proven_password(proofs) || attempt.plan.kind == ClientKind::SecondFactor;
+    let has_password = attempt.has_proven_password(proofs) || attempt.plan.kind() == ClientKind::SecondFactor;
     if !is_offered || attempt.barred().is_some() || !has_password {
         return None;
     }

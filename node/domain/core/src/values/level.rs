@@ -69,7 +69,7 @@ impl fmt::Display for Level {
 
 /// The rules that depend on the level. [`LevelRule::level`] says which level introduced each.
 ///
-/// Code for levels 2 to 4 still compares levels directly. Give such a rule a name here when you change its code.
+/// Most code for levels 2 to 4 still compares levels directly. Give such a rule a name here when you change its code.
 ///
 /// - Level 2 added sessions, the console, portals, password resets, passkeys, approvals, reply rules, witnesses, key
 ///   rotation, and turning the time back.
@@ -79,6 +79,30 @@ impl fmt::Display for Level {
 ///   one gate. [`crate::tightening`] lists what became stricter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LevelRule {
+    /// Calling-Station-Id is read in the formats that devices send.
+    StationFormats,
+    /// A rule that names no client can only add to what portals, resets and the console ask for.
+    GeneralRulesTighten,
+    /// A trusted browser replaces only codes that were proven in it, and only at some kinds of client.
+    TrustNeedsProof,
+    /// Staff prove at a portal and at the console what other users would, and enrol elsewhere only by invitation.
+    StaffGuarded,
+    /// Wrong codes that anyone could enter without the password are counted separately.
+    SeparateGuesses,
+    /// A user who was given only temporary codes still needs a first token.
+    TemporaryCodeIsNoToken,
+    /// A client can limit the outer names of EAP logins.
+    OuterNames,
+    /// A passcode-only client cannot have checked a password inside a tunnel.
+    TunnelledPasswords,
+    /// A migration upstream stands for one common kind of code, in a step-up too, and no password enrols beside it.
+    UpstreamCodes,
+    /// A passkey can follow another code.
+    PasskeyAfterCode,
+    /// A RADIUS method without prompts does not avoid a step-up.
+    StepUpWithoutPrompt,
+    /// A remembered login counts only with the approval, the upstream or the CA that a login would need now.
+    ProofConditions,
     /// The leader notes the running time, and a jump of the clocks pauses deletion by age.
     DeletionPause,
     /// Expired rows stay for a while, in case the time is turned back. Readers therefore check their expiry.
@@ -157,6 +181,18 @@ impl LevelRule {
     /// The level that introduced the rule. It never changes once that level is released.
     pub const fn level(self) -> Level {
         match self {
+            Self::StationFormats => Level::SECOND,
+            Self::GeneralRulesTighten => Level::THIRD,
+            Self::TrustNeedsProof => Level::THIRD,
+            Self::StaffGuarded => Level::THIRD,
+            Self::SeparateGuesses => Level::THIRD,
+            Self::TemporaryCodeIsNoToken => Level::THIRD,
+            Self::OuterNames => Level::FOURTH,
+            Self::TunnelledPasswords => Level::FOURTH,
+            Self::UpstreamCodes => Level::FOURTH,
+            Self::PasskeyAfterCode => Level::FOURTH,
+            Self::StepUpWithoutPrompt => Level::FOURTH,
+            Self::ProofConditions => Level::FOURTH,
             Self::DeletionPause => Level::FIFTH,
             Self::ExpiredRowsStay => Level::FIFTH,
             Self::LoginsSurviveTurnBack => Level::FIFTH,

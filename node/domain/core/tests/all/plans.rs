@@ -177,7 +177,7 @@ impl Run<'_> {
                 }
                 Step::CheckNewPassword(_) | Step::RenewPassword(_) => panic!("no password here is due"),
                 Step::MakeKey(make) => {
-                    self.note(plan.enrols, "a token is enrolled that is not in the plan");
+                    self.note(plan.enrols(), "a token is enrolled that is not in the plan");
                     make.answer(&enrolling::KEY)
                 }
                 Step::EnrolToken(enrol) => {
@@ -192,8 +192,8 @@ impl Run<'_> {
                 }
                 Step::SealState(seal) => {
                     // While codes are entered before the password, nothing is known about the user.
-                    let is_early = plan.typed_before > 0 && !dialogue.password && !is_blocked(&plan);
-                    self.note(plan.refused.is_none() || is_early, "a refused login got a challenge");
+                    let is_early = plan.typed_before() > 0 && !dialogue.password && !is_blocked(&plan);
+                    self.note(plan.refused().is_none() || is_early, "a refused login got a challenge");
                     let bytes = seal.conversation().to_bytes();
                     let conversation = Conversation::from_bytes(&bytes).unwrap();
                     dialogue.opened = Some(OpenedState::Conversation(conversation.into()));
@@ -240,18 +240,18 @@ impl Run<'_> {
     }
 
     fn judge(&mut self, plan: &Plan, dialogue: &Dialogue) {
-        let codes = plan.factors.iter().filter(|it| **it != Factor::Password).count();
-        self.note(plan.refused.is_none(), "a refused login was accepted");
-        self.note(!plan.factors.is_empty(), "an accept without any factor");
-        self.by_device += usize::from(plan.device.is_some());
+        let codes = plan.factors().iter().filter(|it| **it != Factor::Password).count();
+        self.note(plan.refused().is_none(), "a refused login was accepted");
+        self.note(!plan.factors().is_empty(), "an accept without any factor");
+        self.by_device += usize::from(plan.device().is_some());
         let has_password = !plan.asks_for_password() || dialogue.password;
         self.note(has_password, "accepted without the password");
         self.note(dialogue.codes.len() == codes, "accepted with unplanned codes");
-        self.note(plan.enrols == dialogue.enrolled, "enrolment differs from the plan");
+        self.note(plan.enrols() == dialogue.enrolled, "enrolment differs from the plan");
         let login = last_login(&self.world.state).expect("an accept is the last record");
-        let rule = plan.rule.as_ref().map(|rule| rule.id);
+        let rule = plan.rule().map(|rule| rule.id);
         let says = (login.verdict, login.application, login.rule, login.device)
-            == (Verdict::Accept, plan.application.id, rule, plan.device);
+            == (Verdict::Accept, plan.application().id, rule, plan.device());
         self.note(says, "the audit records another plan");
     }
 
@@ -263,7 +263,7 @@ impl Run<'_> {
 }
 
 fn is_blocked(plan: &Plan) -> bool {
-    plan.refused == Some(Refused::NetworkBlocked)
+    plan.refused() == Some(Refused::NetworkBlocked)
 }
 
 /// What went wrong, how many logins were accepted, and how many of these used a trusted device.

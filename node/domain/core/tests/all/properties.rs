@@ -366,20 +366,20 @@ fn unproven(state: &State, now_ms: u64, (judged, codes): (&Evaluation, &[CodePro
     if !required.is_empty() && !groups_of(user).any(is_required) {
         faults.push("accepted outside the required groups".to_owned());
     }
-    if plan.refused.is_some() || plan.factors.is_empty() || plan.application.id != judged.application {
+    if plan.refused().is_some() || plan.factors().is_empty() || plan.application().id != judged.application {
         faults.push(format!("accepted by {plan:?}"));
     }
-    if plan.factors.contains(&Factor::Password) && judged.password_revision.is_none() {
+    if plan.factors().contains(&Factor::Password) && judged.password_revision.is_none() {
         faults.push("accepted without the password".to_owned());
     }
-    let asked: Vec<_> = plan.factors.iter().filter_map(|factor| factor.code_kinds()).collect();
+    let asked: Vec<_> = plan.factors().iter().filter_map(|factor| factor.code_kinds()).collect();
     let kind = |code: &CodeProof| state.token(code.token).unwrap().kind.code_kind();
     let kinds = codes.iter().map(kind);
     if asked.len() != codes.len() || !asked.iter().zip(kinds).all(|(asked, kind)| asked.contains(kind)) {
         faults.push(format!("{} codes for {asked:?}", codes.len()));
     }
     // A factor is only ever left out for one of the four reasons, and never all of them.
-    if plan.factors.len() + plan.waived.len() != plan.application.factors.len() {
+    if plan.factors().len() + plan.waived().len() != plan.application().factors.len() {
         faults.push(format!("a factor is missing: {plan:?}"));
     }
     faults

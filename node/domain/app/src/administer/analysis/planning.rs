@@ -124,7 +124,7 @@ impl Analysis {
         } = explanation.ok_or(AdminError::NotFound { what: "application" })?;
         let found = |id| state.rule(id).cloned();
         let passed = plan
-            .passed
+            .passed()
             .iter()
             .filter_map(|(id, why)| Some((found(*id)?, Some(*why))));
         let groups = user.iter().flat_map(|user| groups_of(user)).map(str::to_owned);
@@ -134,7 +134,7 @@ impl Analysis {
         }
         Ok(Explained {
             reply: reply_to(&state, &plan, &question, refusals.is_empty()),
-            rules: passed.chain(plan.rule.clone().map(|rule| (rule, None))).collect(),
+            rules: passed.chain(plan.rule().cloned().map(|rule| (rule, None))).collect(),
             groups: groups.collect(),
             address: question.address(state.level()),
             places: question.location.map(places_of).unwrap_or_default(),
@@ -179,7 +179,7 @@ fn places_of(location: Location) -> Vec<PlaceTest> {
 fn reply_to(state: &State, plan: &Plan, question: &LoginContext<'_>, is_accepted: bool) -> Reply {
     let login = Login {
         client: question.client,
-        application: &plan.application,
+        application: plan.application(),
         user: question.user,
     };
     match is_accepted {

@@ -46,10 +46,10 @@ impl<'a> Route<'a> {
             let client = state.client(portal.client).filter(|client| client.enabled)?;
             let plan = plan::plan(state, &LoginContext::of_user(client, user, now_ms))?;
             let fits = match lost {
-                [] if has_passkey => plan.takes_passkey,
-                [] => plan.application.admits_newcomer(user, state.level()),
+                [] if has_passkey => plan.takes_passkey(),
+                [] => plan.application().admits_newcomer(user, state.level()),
                 // The link replaces one code, next to the password.
-                _ => plan.factors.len() <= 2,
+                _ => plan.factors().len() <= 2,
             };
             let has_methods = portal
                 .methods
@@ -136,11 +136,11 @@ impl<'a> Route<'a> {
 /// The user's network is unknown, so a rule's refusal counts only if no earlier rule could admit the user.
 fn is_open(plan: &Plan) -> bool {
     let depends_on_network = plan
-        .passed
+        .passed()
         .iter()
         .any(|(_, why)| matches!(why, Mismatch::NoAddress | Mismatch::Place));
     let is_admitted = plan
-        .refused
+        .refused()
         .is_none_or(|why| why == Refused::ByRule && depends_on_network);
-    plan.application.enabled && plan.asks_for_password() && is_admitted
+    plan.application().enabled && plan.asks_for_password() && is_admitted
 }

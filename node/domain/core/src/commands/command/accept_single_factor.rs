@@ -33,12 +33,12 @@ impl AcceptSingleFactor {
             .network
             .as_ref()
             .is_some_and(|it| it.session.is_some());
-        Refusal::Stale.unless(resumes == subject.plan.is_resumed)?;
+        Refusal::Stale.unless(resumes == subject.plan.is_resumed())?;
         let has_factor = subject.asks_for_password()
-            || subject.plan.sso.is_some()
+            || subject.plan.sso().is_some()
             || subject.plan.is_proven_by_tls()
             || subject.plan.is_proven_by_client();
-        if subject.plan.enrols || subject.asks_for_code() || !has_factor || !subject.password_settled() {
+        if subject.plan.enrols() || subject.asks_for_code() || !has_factor || !subject.password_settled() {
             return Err(Refusal::Invalid(Field::Judgement));
         }
         Ok(match subject.admit(user, &[]) {

@@ -78,7 +78,7 @@ impl ConsumeCode {
     fn judge(&self, subject: &Subject<'_>) -> Result<Decided, Refusal> {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
         let tokens = self.tokens(subject, user)?;
-        let asks = subject.asks_for_code() && !subject.plan.enrols;
+        let asks = subject.asks_for_code() && !subject.plan.enrols();
         require(asks && self.proves_all(subject, &tokens), Field::Judgement)?;
         let (noted, admitted) = self.admit(subject, user, &tokens);
         let refused = admitted.as_ref().err().copied();
@@ -158,7 +158,7 @@ impl ConsumeCode {
 
     /// Whether the password was proven, and exactly the required codes are there.
     pub(super) fn proves_all(&self, subject: &Subject<'_>, tokens: &[&Arc<Token>]) -> bool {
-        let factors = &subject.plan.factors;
+        let factors = subject.plan.factors();
         let asked = factors.iter().filter_map(|factor| factor.code_kinds());
         let proves = |(kinds, token): (crate::CodeKinds, &&Arc<Token>)| kinds.suit(token.kind.code_kind());
         let is_alone = self.judged.facts.method == Method::Passkey;
@@ -201,7 +201,7 @@ impl ConsumeCode {
     fn offer(&self, subject: &Subject<'_>, user: &User, tokens: &[&Arc<Token>]) -> Option<Event> {
         let may = self.judged.browser.is_some()
             && self.judged.recalled_ms.is_none()
-            && subject.plan.accepts_trust
+            && subject.plan.accepts_trust()
             && subject.state.isolation().is_none()
             && tokens.iter().all(|token| token.kind.code_kind().earns_trust());
         may.then(|| subject.trust_offer(user, &Vec::from_iter(tokens.iter().map(|token| token.id))))?
@@ -228,7 +228,7 @@ impl ConsumeCode {
 /// A portal's sign-in does not use up an invitation, so that an interrupted enrolment can start again.
 fn keeps_invitation(subject: &Subject<'_>, token: &Token) -> bool {
     token.kind == TokenKind::Registration
-        && subject.plan.kind == ClientKind::Portal
+        && subject.plan.kind() == ClientKind::Portal
         && subject.state.level() >= Level::FOURTH
 }
 

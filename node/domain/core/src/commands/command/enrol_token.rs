@@ -56,7 +56,7 @@ impl EnrolToken {
         let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
         let proven = self.proven.tokens(subject, user)?;
         // A password that was only checked against a remembered one must not lead to a permanent token.
-        let was_shown = subject.plan.enrols && judged.conversation.is_some() && judged.recalled_ms.is_none();
+        let was_shown = subject.plan.enrols() && judged.conversation.is_some() && judged.recalled_ms.is_none();
         require(was_shown && self.proven.proves_all(subject, &proven), Field::Judgement)?;
         Refusal::IdTaken.unless(self.token != TokenId(0) && subject.state.token(self.token).is_none())?;
         let mut token = Token::first(self.token, user.id, self.secret.clone());

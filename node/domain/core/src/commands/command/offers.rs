@@ -36,7 +36,7 @@ pub(crate) fn proof_of_accept(state: &State, event: &Event) -> Option<Proof> {
         return None;
     };
     let subject = current(state, judged, state.stamp().ms)?;
-    if subject.plan.is_resumed {
+    if subject.plan.is_resumed() {
         let (_, resumed) = state.network_session_by_tls(judged.facts.network.as_ref()?.session?)?;
         return Some(resumed.proof.clone());
     }
@@ -59,12 +59,12 @@ impl Subject<'_> {
         else {
             return None;
         };
-        if !self.plan.kind.has_sessions() {
+        if !self.plan.kind().has_sessions() {
             return self.network_session(judged, tokens, grounds);
         }
         // The first code of a token that was enrolled in this login is part of the proof.
         let enrolled = events.iter().find_map(|event| match event {
-            Event::User(UserEvent::TokenSaved(token)) if self.plan.enrols => Some(token),
+            Event::User(UserEvent::TokenSaved(token)) if self.plan.enrols() => Some(token),
             _ => None,
         });
         let proof = self.proof(tokens, grounds).map(|proof| match enrolled {
@@ -79,14 +79,14 @@ impl Subject<'_> {
             client: judged.client,
             device: grounds.device,
             sso: grounds.sso.map(|sso| sso.session),
-            is_proven: grounds.device.is_none() && (self.plan.kind == ClientKind::Console || !is_recalled_alone),
+            is_proven: grounds.device.is_none() && (self.plan.kind() == ClientKind::Console || !is_recalled_alone),
             shared: self
                 .client
                 .sso_portal()
                 .and(proof.as_ref())
                 .map(|proof| self.shared(judged, proof)),
             shares_password: self.client.sso_portal().is_none()
-                && !self.plan.application.on_request.is_empty()
+                && !self.plan.application().on_request.is_empty()
                 && judged.recalled_ms.is_none(),
             proof,
         };
@@ -157,7 +157,7 @@ impl Subject<'_> {
         let methods = kinds.filter_map(|kind| match (kind, judged.facts.method) {
             (CodeKind::Push, Method::QrCode) => Some(CodeKind::Qr),
             (CodeKind::Push, _) | (CodeKind::Passkey, Method::Passkey) => Some(kind),
-            (CodeKind::Email, _) if self.plan.mails_links => Some(CodeKind::Link),
+            (CodeKind::Email, _) if self.plan.mails_links() => Some(CodeKind::Link),
             _ => None,
         });
         SharedProof {
@@ -173,7 +173,7 @@ impl Subject<'_> {
             let id = NetworkSession::id_of(self.client.id, self.judged.facts.calling_station_id.as_deref()?);
             return Some(state.memory().network_sessions.find((user, id))?.proof.clone());
         }
-        let id = self.plan.sso.as_ref()?.session;
+        let id = self.plan.sso()?.session;
         let own = state.step_up_session(self.client.id, user, id, self.now_ms);
         let session = own.as_ref().or(state.sso_session(user, id, self.now_ms))?;
         Some(session.usable_factors(state, self.now_ms))
@@ -207,7 +207,7 @@ impl Subject<'_> {
         let waited = self.user.filter(|_| proof.is_approved);
         let waited = waited.and_then(|it| self.state.waiting_login(it.id, self.client.id));
         let proven_ms = waited.map_or(self.now_ms, |it| it.question.asked_ms);
-        let required = self.plan.application.approval.as_ref();
+        let required = self.plan.application().approval.as_ref();
         proof.approval = waited.and(required).map(GivenApproval::new);
         proof.password_ms = proof.has_password.then_some(proven_ms);
         proof.voucher = self.plan.voucher();

@@ -160,7 +160,7 @@ impl QueueCode {
             };
             return Ok(reject(judged, reason, Vec::new()));
         }
-        let (state, machine) = (subject.state, subject.plan.machine);
+        let (state, machine) = (subject.state, subject.plan.machine());
         if token.kind == TokenKind::Push && state.are_phones_quiet(user.id, judged.client, machine, subject.now_ms) {
             return Err(Refusal::SendLimit);
         }
@@ -350,10 +350,10 @@ fn question(subject: &Subject<'_>, user: &User) -> Result<PhoneQuestion, Refusal
         return Err(Refusal::Invalid(Field::Judgement));
     }
     let epochs = subject.state.epochs(subject.client.id, user.id).ok_or(Refusal::Stale)?;
-    let is_numbered = subject.plan.has_prompts;
+    let is_numbered = subject.plan.has_prompts();
     let (now_ms, level) = (subject.now_ms, subject.state.level());
     Ok(PhoneQuestion {
-        machine: subject.plan.machine,
+        machine: subject.plan.machine(),
         ..PhoneQuestion::of(subject.judged, epochs, is_numbered, now_ms, level)
     })
 }

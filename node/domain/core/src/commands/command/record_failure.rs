@@ -172,7 +172,7 @@ impl RecordFailure {
         require(subject.asks_for_code() && subject.password_settled(), Field::Judgement)?;
         if let Some(reason) = subject.barred(user) {
             // A refusal for risk tells the helpdesk that someone has proven a factor.
-            let is_stranger = !subject.plan.follows_password() && subject.plan.risk.is_some_and(|it| it.is_refusal());
+            let is_stranger = !subject.plan.follows_password() && subject.plan.risk().is_some_and(|it| it.is_refusal());
             let reason = if is_stranger { Reason::WrongCode } else { reason };
             return Ok(reject(&self.judged, reason, Vec::new()));
         }
@@ -180,11 +180,11 @@ impl RecordFailure {
         if self.repeats_code(subject.state) {
             return Ok(reject(&self.judged, Reason::CodeRepeated, events));
         }
-        events.push(match subject.plan.is_open_to_guesses {
+        events.push(match subject.plan.is_open_to_guesses() {
             true => guessed(
                 user,
-                subject.plan.kind,
-                subject.plan.machine,
+                subject.plan.kind(),
+                subject.plan.machine(),
                 &subject.policy,
                 subject.now_ms,
             ),

@@ -34,7 +34,7 @@ pub(super) fn require_full_login(subject: &Subject<'_>, decided: Decided) -> Dec
         return reject(judged, Reason::PasswordExpired, Vec::new());
     }
     let station = judged.facts.calling_station_id.as_deref();
-    let ended = match (plan.device, &plan.sso, station) {
+    let ended = match (plan.device(), &plan.sso(), station) {
         (Some(device), ..) => SessionEvent::DeviceForgotten(device),
         (_, Some(own), _) if subject.client.sso_portal().is_none() => SessionEvent::SessionEnded(user.id, own.session),
         (_, Some(sso), _) => SessionEvent::SsoSessionEnded(user.id, sso.session),
@@ -132,7 +132,7 @@ fn is_held(subject: &Subject<'_>, decided: &Decided) -> bool {
 /// A first token takes the place of its registration code, which the enrolment deletes.
 fn proven_tokens(subject: &Subject<'_>, tokens: &[TokenId], events: &[Event]) -> Box<[(TokenId, Revision)]> {
     let enrolled = events.iter().find_map(|event| match event {
-        Event::User(UserEvent::TokenSaved(token)) if subject.plan.enrols => Some((token.id, token.revision)),
+        Event::User(UserEvent::TokenSaved(token)) if subject.plan.enrols() => Some((token.id, token.revision)),
         _ => None,
     });
     let proven = tokens.iter().filter_map(|id| subject.state.token(*id));
@@ -145,7 +145,7 @@ fn proven_tokens(subject: &Subject<'_>, tokens: &[TokenId], events: &[Event]) ->
 /// The user's last request for approval at this client, if the application needs one.
 fn approval_of(subject: &Subject<'_>, user: &User) -> Option<CodeId> {
     let waiting = subject.state.waiting_login(user.id, subject.client.id)?;
-    subject.plan.application.approval.is_some().then_some(waiting.id)
+    subject.plan.application().approval.is_some().then_some(waiting.id)
 }
 
 /// The login that waits in this conversation, if the gate still admits what it has proven.
@@ -155,7 +155,7 @@ fn admit_again<'a>(subject: &Subject<'a>, user: &User) -> Result<(&'a RenewingLo
         .renewing_login(user.id, judged.client, subject.now_ms)
         .filter(|it| Some(it.conversation()) == judged.conversation && it.approval == approval_of(subject, user))
         .ok_or(Reason::Voided)?;
-    if login.application != (judged.application, judged.application_revision) || subject.plan.enrols {
+    if login.application != (judged.application, judged.application_revision) || subject.plan.enrols() {
         return Err(Reason::PlanChanged);
     }
     let unchanged = |&(id, revision): &(TokenId, Revision)| state.token(id).filter(|it| it.revision == revision);

@@ -19,7 +19,6 @@ use crate::{
     gate::{self, Admission, Basis, Remembered, Requester, admit},
     limits,
     plan::{LoginContext, Plan, PlanSummary, Waiver, plan},
-    risk::RiskAction,
     stored::{
         configured::Client,
         event::{Event, LoginEvent, SessionEvent},
@@ -181,11 +180,11 @@ pub(super) fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64)
     let question = LoginContext::of_verdict(client, user.map(|user| &**user), judged, now_ms);
     // The plan by the current rules, whatever the judging node took them to be.
     let mut plan = plan(state, &question).filter(|plan| {
-        let application = &plan.application;
+        let application = plan.application();
         application.id == judged.application && application.revision == judged.application_revision
     })?;
-    if judged.browser.is_some_and(|it| it.is_stepped_up) && plan.risk == Some(RiskAction::Unchanged) {
-        plan.risk = Some(RiskAction::SteppedUp);
+    if judged.browser.is_some_and(|it| it.is_stepped_up) {
+        plan = plan.after_step_up();
     }
     let plan = match judged.facts.method {
         Method::Passkey => plan.by_passkey(),
@@ -193,20 +192,20 @@ pub(super) fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64)
     };
     // If a device replaced the codes on the judging node but does not here, the codes are required after all.
     let device = judged.browser.and_then(|browser| browser.device);
-    let same_device = device.map(|proof| proof.device) == plan.device;
-    let same_sso = judged.browser.is_some_and(|browser| browser.sso.is_some()) == plan.sso.is_some();
+    let same_device = device.map(|proof| proof.device) == plan.device();
+    let same_sso = judged.browser.is_some_and(|browser| browser.sso.is_some()) == plan.sso().is_some();
     let network = judged.facts.network.as_deref();
     let same_station = network.is_some_and(|it| it.is_remembered) == plan.waives(Waiver::Station);
     let same_waivers = same_device && same_sso && same_station;
     let rated_by = judged.facts.rating.as_ref().map(|it| (it.policy, it.revision));
     let same_risk =
-        user.is_none() || rated_by == state.risk_policy_of(&plan.application).map(|it| (it.id, it.revision));
+        user.is_none() || rated_by == state.risk_policy_of(plan.application()).map(|it| (it.id, it.revision));
     (same_risk && same_waivers && still_absent && same_password && still_recalled).then_some(Subject {
         state,
         judged,
         now_ms,
         client,
-        policy: plan.own.over(policy),
+        policy: plan.own().over(policy),
         plan,
         user,
     })
@@ -261,7 +260,7 @@ impl Subject<'_> {
         // Whether each token can still be used is checked with its code, which has a more exact reason. Only a passkey
         // policy and the checks of origins and ceilings need to know the token.
         let is_named = |token: &Token| {
-            (self.plan.passkeys.is_some() && token.kind == TokenKind::Passkey)
+            (self.plan.passkeys().is_some() && token.kind == TokenKind::Passkey)
                 || self.plan.checks_origin_of(token)
                 || !self.plan.accepts_enrolment(token)
         };
@@ -300,11 +299,17 @@ impl Subject<'_> {
             events.push(Event::Login(LoginEvent::CodeFailuresForgotten { user: user.id }));
         }
         // A machine needs no code for some accepts, and must not gain guesses by them.
-        if self.plan.is_open_to_guesses && !self.plan.is_proven_by_client() && user.guesses_at(self.plan.kind).is_some()
+        if self.plan.is_open_to_guesses()
+            && !self.plan.is_proven_by_client()
+            && user.guesses_at(self.plan.kind()).is_some()
         {
-            events.push(Event::Login(LoginEvent::GuessesCounted(user.id, self.plan.kind, None)));
+            events.push(Event::Login(LoginEvent::GuessesCounted(
+                user.id,
+                self.plan.kind(),
+                None,
+            )));
         }
-        if let Some(machine) = self.plan.machine.filter(|_| self.asks_for_code())
+        if let Some(machine) = self.plan.machine().filter(|_| self.asks_for_code())
             && user.counts_at_machines().any(|it| it.machine == machine)
         {
             let others = user.counts_at_other_machines(machine);
@@ -319,7 +324,7 @@ impl Subject<'_> {
                 source,
             }));
         }
-        events.extend(self.plan.device.map(SessionEvent::DeviceUsed).map(Event::Session));
+        events.extend(self.plan.device().map(SessionEvent::DeviceUsed).map(Event::Session));
         events
     }
 }

@@ -111,7 +111,7 @@ impl State {
         if self.check_isolation(client, Some(user), now_ms).is_err() {
             return Some(Failure::NotInIsolation);
         }
-        (plan.enrols || plan.application.approval.is_some()).then_some(Failure::FactorNotInIsolation)
+        (plan.enrols() || plan.application().approval.is_some()).then_some(Failure::FactorNotInIsolation)
     }
 
     /// Whether a right code of this token counts at this client. In a fork, it must be worthless anywhere else, or a

@@ -15,7 +15,7 @@ impl Attempt {
         let user = self.user()?;
         if !self.client.enabled {
             Some(Failure::ClientDisabled)
-        } else if !self.plan.application.enabled {
+        } else if !self.plan.application().enabled {
             Some(Failure::ApplicationDisabled)
         } else if self.has_account_ended {
             Some(Failure::AccountEnded)
@@ -23,7 +23,7 @@ impl Attempt {
             Some(Failure::UserDisabled)
         } else if !user.is_active() || self.lacks_directory(user) {
             Some(Failure::DisabledInDirectory)
-        } else if let Some(refused) = self.plan.refused {
+        } else if let Some(refused) = self.plan.refused() {
             Some(refused.failure())
         } else if self.plan.is_locked(user, self.now_ms) {
             Some(Failure::Locked)
@@ -63,12 +63,12 @@ impl Attempt {
 
     /// Whether the user's network is blocked, for every user. Then nothing is checked, and no directory is asked.
     pub fn is_blocked(&self) -> bool {
-        self.plan.refused == Some(Refused::NetworkBlocked)
+        self.plan.refused() == Some(Refused::NetworkBlocked)
     }
 
     /// Whether the login relies on a single sign-on session that no longer counts. Its input was then meant for another
     /// factor than the one that is due, and must not be counted as wrong.
     pub fn has_lost_sso(&self) -> bool {
-        self.plan.sso.is_none() && self.request.browser.is_some_and(|browser| browser.sso.is_some())
+        self.plan.sso().is_none() && self.request.browser.is_some_and(|browser| browser.sso.is_some())
     }
 }

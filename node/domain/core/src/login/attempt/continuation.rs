@@ -80,11 +80,11 @@ impl Attempt {
     /// left to prove (or a password to renew, or a first token to enrol), and no proven code that is no longer
     /// required. Other changes to the rules apply to the rest of the conversation.
     fn can_continue(&self, conversation: &Conversation) -> bool {
-        conversation.application == self.plan.application.id
+        conversation.application == self.plan.application().id
             && conversation.codes().count() <= self.plan.code_count()
-            && conversation.kept.len() <= self.plan.typed_before
+            && conversation.kept.len() <= self.plan.typed_before()
             && match (&conversation.enrolling, &conversation.renewal) {
-                (Some(_), _) => self.plan.enrols && self.due_after(&conversation.proven).is_empty(),
+                (Some(_), _) => self.plan.enrols() && self.due_after(&conversation.proven).is_empty(),
                 (None, Some(_)) => self.plan.asks_for_password(),
                 (None, None) => !self.due_after(&conversation.proven).is_empty(),
             }
@@ -161,7 +161,7 @@ impl Attempt {
     pub fn conversation_after(&self, user: &User, proofs: &[Proven]) -> Conversation {
         let proven: Box<[Proven]> = self.previous_proofs().iter().chain(proofs).copied().collect();
         let password = proven.iter().any(Proven::is_password).then_some(user.password_revision);
-        let is_passkey_due = || matches!(self.plan.factors[..], [only] if self.takes_passkey(only));
+        let is_passkey_due = || matches!(self.plan.factors(), [only] if self.takes_passkey(*only));
         Conversation {
             asks_passkey: proven.is_empty() && self.level >= Level::FOURTH && is_passkey_due(),
             proven,
@@ -177,7 +177,7 @@ impl Attempt {
             cluster: self.cluster,
             id: self.conversation_id(),
             client: self.client.id,
-            application: self.plan.application.id,
+            application: self.plan.application().id,
             user,
             user_name: self.name_digest(),
             proven: Box::default(),
@@ -189,7 +189,7 @@ impl Attempt {
             enrolling: None,
             kept: Box::default(),
             awaits_approval: false,
-            is_step_up: self.plan.step_up.is_some(),
+            is_step_up: self.plan.step_up().is_some(),
             upstream_state: None,
             asks_passkey: false,
             expired_password: self.due_there.clone().filter(|_| self.renews_last()),

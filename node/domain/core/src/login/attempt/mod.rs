@@ -109,7 +109,7 @@ impl Attempt {
                 .as_ref()
                 .and_then(|account| super::welcome::signpost(state, &plan, account, now_ms)),
             method: first_method(&client, &plan),
-            policy: plan.own.over(state.policy()),
+            policy: plan.own().over(state.policy()),
             cluster: state.challenge_scope()?,
             epochs: state.epochs(client.id, user).unwrap_or(0),
             has_account_ended: (account.as_ref()).is_some_and(|it| state.has_account_ended(&it.user, now_ms)),
@@ -183,15 +183,15 @@ impl Attempt {
 
 /// The method, as long as the field has not been read as several joined factors.
 fn first_method(client: &Client, plan: &Plan) -> Method {
-    if plan.is_resumed {
+    if plan.is_resumed() {
         Method::Resumed
-    } else if plan.has_certificate {
+    } else if plan.has_certificate() {
         Method::Certificate
     } else if client.modes.passcode_only {
         Method::PasscodeOnly
-    } else if plan.sso.is_some() && !plan.asks_for_password() {
+    } else if plan.sso().is_some() && !plan.asks_for_password() {
         Method::SingleSignOn
-    } else if plan.factors.len() > 1 || plan.enrols {
+    } else if plan.factors().len() > 1 || plan.enrols() {
         Method::TwoStep
     } else if plan.asks_for_password() || plan.is_proven_by_client() {
         Method::PasswordOnly

@@ -18,7 +18,9 @@ impl Attempt {
     pub fn is_password_due(&self, proofs: &[Proven]) -> bool {
         let is_proven = self.has_proven_password(proofs);
         let is_due_here = |user: &User| user.is_password_due(&self.policy.passwords, self.now_ms);
-        is_proven && self.plan.upstream.is_none() && (self.due_there.is_some() || self.user().is_some_and(is_due_here))
+        is_proven
+            && self.plan.upstream().is_none()
+            && (self.due_there.is_some() || self.user().is_some_and(is_due_here))
     }
 
     /// Whether the directory requires a new password, which the user chooses after the other factors.
@@ -28,7 +30,7 @@ impl Attempt {
 
     /// Whether the login cannot continue with its other factors until the password is changed.
     pub fn renews_first(&self, proofs: &[Proven]) -> bool {
-        self.is_password_due(proofs) && !(self.renews_last() && self.plan.has_prompts)
+        self.is_password_due(proofs) && !(self.renews_last() && self.plan.has_prompts())
     }
 
     /// The factors that are still to be proven, in order.
@@ -42,7 +44,7 @@ impl Attempt {
     }
 
     pub(super) fn due_after(&self, proven: &[Proven]) -> PerFactor<Factor> {
-        let mut due = self.plan.factors.clone();
+        let mut due = PerFactor::from_slice(self.plan.factors());
         for proof in proven {
             if let Some(place) = due.iter().position(|factor| self.proves(proof, *factor)) {
                 due.remove(place);

@@ -93,8 +93,8 @@ impl Attempt {
             },
             client: self.client.id,
             client_revision: self.client.revision,
-            application: self.plan.application.id,
-            application_revision: self.plan.application.revision,
+            application: self.plan.application().id,
+            application_revision: self.plan.application().revision,
             policy_revision: self.policy.revision,
             user: user.map(|user| (user.id, user.revision)),
             absent,
@@ -125,13 +125,13 @@ impl Attempt {
 
     /// The browser; with its device and its single sign-on session only if the plan relies on them.
     fn browser(&self) -> Option<Browser> {
-        let is_counted = |proof: &DeviceClaim| self.plan.device == Some(proof.device);
-        let reads_request = !self.plan.application.on_request.is_empty()
-            || (self.plan.kind == ClientKind::Portal && self.level.has(LevelRule::StepUpOnRequest));
+        let is_counted = |proof: &DeviceClaim| self.plan.device() == Some(proof.device);
+        let reads_request = !self.plan.application().on_request.is_empty()
+            || (self.plan.kind() == ClientKind::Portal && self.level.has(LevelRule::StepUpOnRequest));
         self.request.browser.map(|browser| Browser {
             device: browser.device.filter(is_counted),
-            sso: browser.sso.filter(|_| self.plan.sso.is_some()),
-            is_stepped_up: self.plan.risk == Some(RiskAction::SteppedUp),
+            sso: browser.sso.filter(|_| self.plan.sso().is_some()),
+            is_stepped_up: self.plan.risk() == Some(RiskAction::SteppedUp),
             for_device: browser.for_device.filter(|_| self.level >= Level::FOURTH),
             requested: browser.requested.filter(|_| reads_request),
         })

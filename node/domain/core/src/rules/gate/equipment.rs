@@ -43,7 +43,7 @@ fn check_rules(state: &State, context: &LoginContext<'_>) -> Result<(), Reason> 
     require(context.client.enabled, Reason::ClientDisabled)?;
     state.check_isolation(context.client.id, context.user, context.now_ms)?;
     let plan = plan(state, context).ok_or(Reason::ApplicationDisabled)?;
-    plan.check_without_factors(require(plan.application.approval.is_none(), Reason::NoApprover))
+    plan.check_without_factors(require(plan.application().approval.is_none(), Reason::NoApprover))
 }
 
 impl LoginContext<'_> {

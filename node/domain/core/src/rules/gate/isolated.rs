@@ -53,7 +53,7 @@ impl IsolatedAccess<'_> {
         let mut tokens = login.tokens.iter().filter_map(|id| state.token(*id));
         plan.check_without_factors(tokens.try_for_each(|token| plan.check_passkey(state, token)))?;
         // The planner has compared the proof of a TLS session that the cluster knows too.
-        let proof = self.proof.filter(|_| !plan.is_resumed);
+        let proof = self.proof.filter(|_| !plan.is_resumed());
         proof.map_or(Ok(()), |proof| check_proof(state, &plan, proof))
     }
 

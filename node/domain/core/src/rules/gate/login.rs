@@ -43,7 +43,7 @@ impl Login<'_> {
                 let mut tokens = waiting.proven.tokens.iter().filter_map(|id| state.token(*id));
                 tokens.try_for_each(|token| self.check_token(state, token))?;
                 require(
-                    self.plan.application.id == waiting.question.application,
+                    self.plan.application().id == waiting.question.application,
                     Reason::PlanChanged,
                 )
             }
@@ -60,10 +60,10 @@ impl Login<'_> {
     pub(crate) fn check_barred(&self, state: &State, now_ms: u64) -> Result<(), Reason> {
         let (user, plan) = (self.user, self.plan);
         require(self.client.enabled, Reason::ClientDisabled)?;
-        require(plan.application.enabled, Reason::ApplicationDisabled)?;
+        require(plan.application().enabled, Reason::ApplicationDisabled)?;
         check_account(state, user, now_ms)?;
         require(!self.lacks_directory(state), Reason::DisabledInDirectory)?;
-        plan.refused.map_or(Ok(()), |refused| Err(refused.reason()))?;
+        plan.refused().map_or(Ok(()), |refused| Err(refused.reason()))?;
         require(!(plan.asks_for_code() && plan.is_locked(user, now_ms)), Reason::Locked)?;
         let is_delayed = plan.asks_for_password() && state.password_delayed(user.id, self.judged, now_ms);
         require(!is_delayed, Reason::PasswordDelayed)?;

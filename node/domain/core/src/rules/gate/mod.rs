@@ -224,8 +224,8 @@ fn admit_remembered(
         let authenticated_ms = plan.authenticated_ms(state, proof);
         Ok(Admission {
             ceiling: plan.ceiling(state, proof, authenticated_ms),
-            shortfall: plan.shortfall,
-            stepped_up: requested.filter(|it| plan.required_code.is_some_and(|code| code.strength == *it)),
+            shortfall: plan.shortfall(),
+            stepped_up: requested.filter(|it| plan.required_code().is_some_and(|code| code.strength == *it)),
             ..admission(Some(authenticated_ms))
         })
     };
@@ -238,9 +238,12 @@ fn admit_remembered(
 
 /// Checks that an earlier login has proven everything that this plan requires.
 fn check_proof(state: &State, plan: &Plan, proof: &Proof) -> Result<(), Reason> {
-    require(plan.application.enabled, Reason::ApplicationDisabled)?;
+    require(plan.application().enabled, Reason::ApplicationDisabled)?;
     let is_enough = plan.is_satisfied_by(state, proof) && plan.accepts_conditions(state, proof);
-    require(is_enough, plan.refused.map_or(Reason::PlanChanged, |why| why.reason()))
+    require(
+        is_enough,
+        plan.refused().map_or(Reason::PlanChanged, |why| why.reason()),
+    )
 }
 
 /// Whether the rules apply to a remembered login that has no proof.

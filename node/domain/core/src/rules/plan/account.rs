@@ -5,7 +5,7 @@
 //! portal what they would prove at the console, and at neither less than other users.
 
 use crate::{
-    plan::{LoginContext, Plan, Waiver, choice::both, invited::brings_invitation, is_newcomer, plan},
+    plan::{Demands, LoginContext, Plan, Source, Waiver, choice::both, invited::brings_invitation, is_newcomer, plan},
     stored::{
         configured::{ApplicationSettings, ClientId, Enrolment, Factor},
         records::{CodeKind, CodeKinds, PasskeyPolicy, Role, Standing, TokenKind, User},
@@ -45,14 +45,15 @@ impl Plan {
     pub(super) fn ask_as_console(&mut self, state: &State, context: &LoginContext<'_>) {
         if let Some(user) = context.user {
             let codes = staff_codes(state, user, self.application.codes());
-            self.ask_for(self.asks_for_password(), codes);
+            self.ask_for(state, Source::Application, self.asks_for_password(), codes);
         }
     }
 
     pub(super) fn ask_as_portal(&mut self, state: &State, context: &LoginContext<'_>) {
         // This applies to unknown names too, so that they get the same steps.
+        self.demands = Demands::new(state.level(), Source::Account, self.application.factors.iter().copied());
         if self.application.is_for_passkeys(state.level()) {
-            self.ask_for(true, self.application.codes());
+            self.ask_for(state, Source::Account, true, self.application.codes());
         }
         let Some(user) = context.user else {
             return;
@@ -76,7 +77,14 @@ impl Plan {
         let needs_password = needs_password || self.asks_for_password();
         let refused = self.application.refused_spare_codes(state.level(), needs_password);
         let codes = match (is_newcomer(state, user), at_console.is_empty()) {
-            (true, true) => self.newcomer_codes(state, context, user, asked),
+            (true, true) if self.needs_invitation(state, context, user) => vec![CodeKinds::REGISTRATION],
+            (true, true) if self.application.enrolment == Enrolment::ByPassword => {
+                self.ask_for(state, Source::Account, needs_password, asked);
+                self.demands.offer(Waiver::Migration, |_| true);
+                self.takes_passkey = false;
+                return;
+            }
+            (true, true) => asked,
             (true, false) => vec![CodeKinds::REGISTRATION],
             (false, true) => own_codes(state, user, asked),
             (false, false) if !is_staff_guarded(state) => at_console,
@@ -84,36 +92,22 @@ impl Plan {
         };
         let codes = codes.into_iter().map(|kinds| kinds.without(refused)).collect();
         let codes = self.or_invitation(state, user, codes, context.now_ms);
-        self.ask_for(needs_password, codes);
+        self.ask_for(state, Source::Account, needs_password, codes);
     }
 
-    fn newcomer_codes(
-        &mut self,
-        state: &State,
-        context: &LoginContext<'_>,
-        user: &User,
-        asked: Vec<CodeKinds>,
-    ) -> Vec<CodeKinds> {
-        let needs_invitation = self.application.enrols_by_password()
+    /// Whether a newcomer who is not staff has to prove an invitation.
+    fn needs_invitation(&self, state: &State, context: &LoginContext<'_>, user: &User) -> bool {
+        let besides_password = self.application.enrols_by_password()
             && (!state.lets_password_enrol() || brings_invitation(state, context, user));
         let is_first_passkey = self.application.is_for_passkeys(state.level()) && self.admits_newcomer(state, user);
-        match self.application.enrolment {
-            _ if needs_invitation || is_first_passkey => vec![CodeKinds::REGISTRATION],
-            Enrolment::ByRegistrationCode => vec![CodeKinds::REGISTRATION],
-            Enrolment::ByPassword => {
-                let waived = asked.iter().map(|kinds| (Factor::Code(*kinds), Waiver::Migration));
-                self.waived.extend(waived);
-                Vec::new()
-            }
-            Enrolment::Off => asked,
-        }
+        besides_password || is_first_passkey || self.application.enrolment == Enrolment::ByRegistrationCode
     }
 
-    fn ask_for(&mut self, needs_password: bool, codes: Vec<CodeKinds>) {
+    fn ask_for(&mut self, state: &State, source: Source, needs_password: bool, codes: Vec<CodeKinds>) {
         self.takes_passkey = matches!(codes[..], [only] if only.contains(CodeKind::Passkey));
         let password = needs_password.then_some(Factor::Password);
-        let codes = codes.into_iter().map(Factor::Code);
-        self.factors = password.into_iter().chain(codes).collect();
+        let factors = password.into_iter().chain(codes.into_iter().map(Factor::Code));
+        self.demands = Demands::new(state.level(), source, factors);
     }
 }
 
@@ -161,7 +155,7 @@ fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds
 }
 
 fn is_staff_guarded(state: &State) -> bool {
-    state.level() >= Level::THIRD
+    state.level().has(LevelRule::StaffGuarded)
 }
 
 /// The console's codes, without what a portal would refuse to a user with the same tokens. Unlike [`own_codes`], this

@@ -16,7 +16,7 @@ use crate::{
         records::{ClientKind, CodeKind, CodeKinds, Deadline, PasskeyPolicy, Rollout, User},
         state::State,
     },
-    values::level::Level,
+    values::level::LevelRule,
 };
 
 /// What the rules say about a login.
@@ -51,7 +51,7 @@ pub(super) fn choose<'a>(
     };
     let first = rules.find(&mut matches);
     let is_general = first.is_some_and(|rule| rule.when.client.is_none() && rule.then != RuleAction::Refuse);
-    let only_tightens = is_general && kind.controls_accounts() && state.level() >= Level::THIRD;
+    let only_tightens = is_general && kind.controls_accounts() && state.level().has(LevelRule::GeneralRulesTighten);
     let (rule, mut application, mut base) = match only_tightens {
         false => (first, application_of(first)?.clone(), None),
         true => {

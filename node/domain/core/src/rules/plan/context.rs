@@ -146,7 +146,7 @@ impl<'a> LoginContext<'a> {
     /// Whether the client is passcode-only, although its device cannot see into this login's tunnel.
     pub(crate) fn hides_password_from_client(&self, level: Level) -> bool {
         let is_tunnelled = self.network.is_some_and(|it| it.method.is_tunnelled());
-        is_tunnelled && self.client.modes.passcode_only && level >= Level::FOURTH
+        is_tunnelled && self.client.modes.passcode_only && level.has(LevelRule::TunnelledPasswords)
     }
 
     /// The user's own address: Calling-Station-Id if it is an address, otherwise Framed-IP-Address. The source address
@@ -155,7 +155,7 @@ impl<'a> LoginContext<'a> {
     /// If Calling-Station-Id cannot be read, the address is unknown: Framed-IP-Address may be one that the client
     /// assigns, inside a network that it trusts.
     pub fn address(&self, level: Level) -> Option<IpAddr> {
-        if level < Level::SECOND {
+        if !level.has(LevelRule::StationFormats) {
             return self.address_by_first_level();
         }
         match self.calling_station_id.map(Station::read) {

@@ -107,7 +107,7 @@ impl<'a> GracePlanner<'a> {
 impl Plan {
     /// The date until which this login needs no code; none if no grace period waives one, or it has no date yet.
     pub fn grace_ends_ms(&self) -> Option<u64> {
-        let is_waived = self.waived.iter().any(|(_, why)| *why == Waiver::Migration);
+        let is_waived = self.waived().iter().any(|(_, why)| *why == Waiver::Migration);
         self.deadline?.at_ms().filter(|_| is_waived)
     }
 

@@ -21,7 +21,7 @@ pub fn needs_first_token(state: &State, user: &User) -> bool {
     !user.had_factor
         && state.tokens_of(user.id).all(|token| match token.kind {
             TokenKind::Registration | TokenKind::Passkey => true,
-            TokenKind::Temporary { .. } if state.level() >= Level::THIRD => true,
+            TokenKind::Temporary { .. } if state.level().has(LevelRule::TemporaryCodeIsNoToken) => true,
             _ => token.standing == Standing::Unverified,
         })
 }
@@ -67,7 +67,7 @@ impl State {
     /// Whether a password alone may lead to a first token, where an application allows that. During a migration it may
     /// not: any user without a token here may have one at the upstream, and only the upstream knows.
     pub fn lets_password_enrol(&self) -> bool {
-        let is_migrating = self.level() >= Level::FOURTH && self.has_migration_upstream();
+        let is_migrating = self.level().has(LevelRule::UpstreamCodes) && self.has_migration_upstream();
         self.policy().password_enrolment != Some(false) && !is_migrating
     }
 

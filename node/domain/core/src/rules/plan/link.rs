@@ -4,14 +4,13 @@ use crate::{
     method,
     plan::{LoginContext, Plan},
     stored::{
-        configured::Factor,
         records::{CodeKind, CodeKinds, Token, TokenKind, User},
         state::State,
     },
 };
 
 impl Plan {
-    /// Runs last. A link needs what a phone needs, a challenge that ties it to its login, and a portal to lead to.
+    /// A link needs what a phone needs, a challenge that ties it to its login, and a portal to lead to.
     /// Where it can be used, email addresses prove the factors that take it, and are sent no codes.
     pub(super) fn offer_links(&mut self, state: &State, context: &LoginContext<'_>) {
         let may_ask = |user| self.may_ask_phone(context.client, user, state.policy());
@@ -19,14 +18,14 @@ impl Plan {
             && self.has_prompts
             && context.user.is_some_and(may_ask)
             && state.first_portal().is_some();
-        for factor in &mut self.factors {
-            if self.mails_links
-                && let Factor::Code(kinds) = factor
-                && kinds.contains(CodeKind::Link)
-            {
+        if !self.mails_links {
+            return;
+        }
+        self.demands.edit_codes(|codes| {
+            for kinds in codes.iter_mut().filter(|kinds| kinds.contains(CodeKind::Link)) {
                 *kinds = kinds.with(CodeKinds::of(&[CodeKind::Email]));
             }
-        }
+        });
     }
 
     /// The method by which this token proves a factor.

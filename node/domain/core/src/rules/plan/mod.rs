@@ -4,14 +4,16 @@
 //! claims), by *explain*, and by *what-if* with draft rules. A login that no rule matches gets its client's
 //! application.
 //!
-//! Every plan takes the same six steps:
+//! A plan is made of demands and waivers (`demands`). One table says which waiver covers which demand (`table`), so no
+//! step takes back what another has waived. Every plan takes the same steps:
 //!
-//! 1. The rules choose an application (`choice`).
-//! 2. The kind of client waives factors, or asks for others (`waivers`, `account`).
-//! 3. The guards run (`guards`). A user who requires MFA, or the client's request, can add a code (`on_request`).
-//! 4. Single sign-on covers the factors that the browser has proven already (`sso`).
-//! 5. The rating of the login adds factors, or refuses it (`risk`, `step_up`).
-//! 6. A device that re-authenticates over RADIUS relies on its earlier login (`network`).
+//! 1. The rules choose an application (`choice`), and the kind of client says what it demands (`waivers`, `account`).
+//! 2. The login is offered the waivers that it qualifies for (`waivers`, `network`), or a first token (`enrolment`).
+//! 3. A user who requires MFA can add a demand (`on_request`). The guards check who logs in, and where (`guards`).
+//! 4. The client's request and the rating can add demands (`on_request`, `risk`, `step_up`). They try the strongest
+//!    candidate first, and fall back to one that the user can prove.
+//! 5. Earlier logins are offered as waivers: single sign-on (`sso`), or a device's last login (`network`).
+//! 6. The guards check the credentials for the factors that remain.
 //!
 //! Caveats
 //! - Values of attributes are compared without regard to ASCII case. Beyond ASCII, case matters, because `decide` has
@@ -21,9 +23,12 @@
 
 mod account;
 mod choice;
+pub mod comparison;
 mod context;
 mod deadline;
-mod factors;
+mod demands;
+mod enrolment;
+mod fields;
 mod first_password;
 mod guards;
 mod invited;
@@ -33,21 +38,25 @@ mod network;
 mod on_request;
 mod origins;
 mod passkeys;
+mod previous;
 mod proof;
+mod questions;
+mod refused;
 mod risk;
 mod sso;
 mod step_up;
+mod table;
+mod variants;
 mod waivers;
 
 use std::sync::Arc;
 
-use smallvec::smallvec;
-
+use self::demands::Demands;
 pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
     deadline::{GracePlanner, deadline_ms, is_extension},
-    factors::PerFactor,
+    demands::PerFactor,
     first_password::{gives_first_password, may_choose_password},
     invited::{is_invited_again, needs_first_token},
     link::can_be_asked,
@@ -55,310 +64,59 @@ pub use self::{
     on_request::{RequiredCode, Shortfall},
     passkeys::{anywhere, passkey_policies, passkey_requirements},
     proof::has_one_for_each,
+    refused::Refused,
     sso::Inherited,
+    table::{Covered, Source, covers},
 };
 pub use crate::stored::records::{PlanSummary, Waiver, groups_of, is_in_any, memberships, possible_memberships};
 use crate::{
+    machine::MachineId,
     risk::RiskAction,
     stored::{
-        configured::{Application, Client, Factor, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId, UpstreamId},
-        records::{
-            ClientKind, CodeKind, CodeKinds, Deadline, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User,
-        },
+        configured::{Application, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId, UpstreamId},
+        records::{ClientKind, Deadline, PasskeyPolicy, Standing, TokenKind, User},
         state::State,
     },
     values::{
         ids::DeviceId,
-        level::Level,
-        outcome::{Failure, Reason},
+        level::{Level, LevelRule},
     },
 };
 
-/// What a login has to prove, and why.
+/// What a login has to prove, and why. Only the planner writes the fields; `fields.rs` describes those that others read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
-    /// The kind of the client.
-    pub kind: ClientKind,
-    /// The rule that matched; none if the client's own application applies.
-    pub rule: Option<Arc<Rule>>,
-    /// The rules that were checked before it and do not apply, in order.
-    pub passed: Vec<(RuleId, Mismatch)>,
-    pub application: Arc<Application>,
+    kind: ClientKind,
+    rule: Option<Arc<Rule>>,
+    passed: Vec<(RuleId, Mismatch)>,
+    application: Arc<Application>,
     /// The application that a rule without a client has tightened, if one has.
-    pub(crate) base: Option<Arc<Application>>,
-    /// The application's values that replace the policy's in this login.
-    pub own: OwnRules,
-    /// The factors that must be proven here, in the order in which they are judged: the password first, whenever it is
-    /// entered.
-    pub factors: PerFactor<Factor>,
-    /// How many codes are entered before the password, to be judged after it. This is the same for every user who logs
-    /// in from there, because it is visible.
-    pub typed_before: usize,
-    /// The application's factors that are waived, and why.
-    pub waived: PerFactor<(Factor, Waiver)>,
-    /// When the user's grace period ends, or has ended; none if the user has a token, or no grace period here.
-    pub deadline: Option<Deadline>,
-    /// Whether the user enrols a first token in this login. Its code then takes the place of the one that the
-    /// application asks for.
-    pub enrols: bool,
-    /// Whether a passkey alone is a way in.
-    pub takes_passkey: bool,
-    /// Which passkeys count; none if all do. Nothing else in a plan depends on it, so a user whose passkey is not
-    /// accepted is never treated like a user without one.
-    pub passkeys: Option<PasskeyPolicy>,
-    /// Whether email addresses are sent links, in place of codes.
-    pub mails_links: bool,
-    /// Whether a trusted browser can replace the codes, and whether the browser can be trusted after this login.
-    pub accepts_trust: bool,
-    /// Whether anyone can enter codes here without the password. Wrong ones are then counted separately.
-    pub is_open_to_guesses: bool,
+    base: Option<Arc<Application>>,
+    own: OwnRules,
+    demands: Demands,
+    typed_before: usize,
+    deadline: Option<Deadline>,
+    enrols: bool,
+    takes_passkey: bool,
+    passkeys: Option<PasskeyPolicy>,
+    mails_links: bool,
+    accepts_trust: bool,
+    is_open_to_guesses: bool,
     /// Whether every factor can be waived, because the password that the client has checked is then enough.
-    pub(crate) may_ask_nothing: bool,
-    /// The machine that the login comes from, if it has limits of its own.
-    pub machine: Option<crate::machine::MachineId>,
-    /// The trusted device that replaces the codes.
-    pub device: Option<DeviceId>,
-    /// The single sign-on session that covers some or all of the factors.
-    pub sso: Option<Inherited>,
-    /// Whether the user can be asked for more input during the login.
-    pub has_prompts: bool,
-    /// The upstream that checks the password.
-    pub upstream: Option<UpstreamId>,
-    /// Whether a certificate is the first factor.
-    pub has_certificate: bool,
-    /// Whether a resumed TLS session covers all factors.
-    pub is_resumed: bool,
-    /// What the risk policy has done; none if the login was not rated.
-    pub risk: Option<RiskAction>,
-    pub(crate) step_up: Option<step_up::StepUp>,
-    /// Set if the login is stepped up for its client's request, or because its user requires MFA.
-    pub required_code: Option<RequiredCode>,
-    /// Why it is not stepped up for its client's request, at an application that adds factors on request.
-    pub shortfall: Option<Shortfall>,
-    /// Why this login is refused, whatever is proven.
-    pub refused: Option<Refused>,
-}
-
-/// Why a login is refused by what is known before anything is proven.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Refused {
-    /// The client blocks the user's network.
-    NetworkBlocked,
-    /// A rule refuses the login.
-    ByRule,
-    /// The user is in none of the groups that the client requires.
-    NotInGroups,
-    /// A rule may apply to the user, whose groups are not all known.
-    TooManyGroups,
-    /// The user needs more than one factor, and the plan has only one.
-    MfaRequired,
-    /// A code is required, and the user has no PIN to put in front of it.
-    NoPin,
-    /// No password reset waits for this factor.
-    NoReset,
-    /// The user has no role that may use the console.
-    NoConsoleRole,
-    /// The outer name of an EAP login is not allowed for its user.
-    OuterName,
-    /// The client says that it checks passwords, and cannot with this method.
-    PasswordUnchecked,
-    /// The user's only codes go to the mailbox or the phone that alone has reset the password.
-    SameChannel,
-    /// The password's origin does not open the user's role.
-    UnconfirmedPassword,
-    /// The login is rated High.
-    HighRisk,
-    /// The user has no token for the step-up.
-    NoStepUpToken,
-    /// The client cannot ask for the step-up.
-    NoStepUpPrompt,
-    /// The user is a super admin, and the upstream is not allowed to check super admins.
-    UpstreamUntrusted,
-    /// The certificate's SID is not the user's, or a required SID is missing.
-    SidMismatch,
-    /// The client does not allow the user's directory.
-    DomainNotAllowed,
-}
-
-impl Refused {
-    /// The reason for the audit.
-    pub fn reason(self) -> Reason {
-        self.failure().reason()
-    }
-
-    /// Whether no proof could lift it.
-    pub(crate) fn is_final(self) -> bool {
-        matches!(
-            self,
-            Self::NetworkBlocked | Self::ByRule | Self::NotInGroups | Self::TooManyGroups | Self::DomainNotAllowed
-        )
-    }
-
-    fn is_lifted_by_passkey(self) -> bool {
-        matches!(
-            self,
-            Self::MfaRequired
-                | Self::NoPin
-                | Self::NoStepUpToken
-                | Self::NoStepUpPrompt
-                | Self::SameChannel
-                | Self::UnconfirmedPassword
-        )
-    }
-
-    pub(crate) fn failure(self) -> Failure {
-        match self {
-            Refused::NetworkBlocked => Failure::NetworkBlocked,
-            Refused::ByRule => Failure::RefusedByRule,
-            Refused::NotInGroups => Failure::NotInGroups,
-            Refused::TooManyGroups => Failure::TooManyGroups,
-            Refused::MfaRequired => Failure::MfaRequired,
-            Refused::NoPin => Failure::NoPin,
-            Refused::NoReset => Failure::Voided,
-            Refused::NoConsoleRole => Failure::NoConsoleRole,
-            Refused::OuterName => Failure::OuterNameMismatch,
-            Refused::PasswordUnchecked => Failure::PasswordUnchecked,
-            Refused::SameChannel => Failure::SameChannel,
-            Refused::UnconfirmedPassword => Failure::UnconfirmedCredential,
-            Refused::HighRisk => Failure::HighRisk,
-            Refused::NoStepUpToken => Failure::NoStepUpToken,
-            Refused::NoStepUpPrompt => Failure::NoStepUpPrompt,
-            Refused::UpstreamUntrusted => Failure::UpstreamUntrusted,
-            Refused::SidMismatch => Failure::SidMismatch,
-            Refused::DomainNotAllowed => Failure::DomainNotAllowed,
-        }
-    }
-}
-
-impl Plan {
-    /// Checks what applies even where no factor is proven: the application is enabled, and no refusal is final.
-    /// `further` is the caller's own check, whose reason takes precedence over that of a refusal.
-    pub(crate) fn check_without_factors(&self, further: Result<(), Reason>) -> Result<(), Reason> {
-        if !self.application.enabled {
-            return Err(Reason::ApplicationDisabled);
-        }
-        further?;
-        let barring = self.refused.filter(|why| why.is_final());
-        barring.map_or(Ok(()), |why| Err(why.reason()))
-    }
-
-    /// Whether the login must prove a password.
-    pub fn asks_for_password(&self) -> bool {
-        self.factors.contains(&Factor::Password)
-    }
-
-    /// Whether a password comes before any code: in this login, or earlier in its single sign-on session.
-    pub(crate) fn follows_password(&self) -> bool {
-        self.asks_for_password() || self.inherits_password()
-    }
-
-    /// Whether the password that a machine or a second-factor-only client has checked is all that the login needs.
-    pub fn is_proven_by_client(&self) -> bool {
-        self.may_ask_nothing && self.factors.is_empty() && !self.enrols
-    }
-
-    /// Whether the login must prove a code.
-    pub fn asks_for_code(&self) -> bool {
-        self.code_count() > 0
-    }
-
-    /// Whether a code of this kind proves one of the factors.
-    pub fn takes(&self, kind: CodeKind) -> bool {
-        self.factors.iter().any(|factor| factor.takes(kind))
-    }
-
-    /// Whether a phone may be asked about a login. That is allowed only after a password, checked here or by the
-    /// client, and not where codes require a PIN, because there is no place to enter one.
-    /// In a password reset, the PIN that was sent stands for the password, and with EAP-TLS the certificate does.
-    pub fn may_ask_phone(&self, client: &Client, user: &User, policy: &Policy) -> bool {
-        (self.follows_password()
-            || self.has_certificate
-            || client.modes.passcode_only
-            || self.kind.follows_first_factor())
-            && user.pin_by(policy).is_none()
-    }
-
-    /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
-    /// only after a password, another code, or the PIN of a reset.
-    pub fn may_ask_passkey(&self) -> bool {
-        let is_step = self.takes(CodeKind::Passkey);
-        let inherits_code = || {
-            self.waived
-                .iter()
-                .any(|it| matches!(it, (Factor::Code(_), Waiver::SingleSignOn)))
-        };
-        let follows_code =
-            is_step && (self.code_count() > 1 || self.application.has_several_codes() || inherits_code());
-        let is_stepped_up = self.step_up.is_some() || self.required_code.is_some();
-        let is_taken = self.takes_passkey || follows_code || (is_step && is_stepped_up);
-        let is_later = self.follows_password() || self.kind.follows_first_factor() || follows_code;
-        is_taken && is_later && self.kind.has_browser()
-    }
-
-    /// Whether wrong codes have locked this login.
-    pub fn is_locked(&self, user: &User, now_ms: u64) -> bool {
-        let is_locked_here = self
-            .machine
-            .is_some_and(|it| user.lock_at_machine(it, now_ms).is_some());
-        is_locked_here
-            || user.locked_at(now_ms)
-            || (self.is_open_to_guesses && user.guess_lock_at(self.kind, now_ms).is_some())
-    }
-
-    /// How many codes the login must prove.
-    pub(crate) fn code_count(&self) -> usize {
-        let is_code = |factor: &&Factor| factor.code_kinds().is_some();
-        self.factors.iter().filter(is_code).count()
-    }
-
-    /// For the audit. A password that the client checks is left out: that is how the client always works. So is
-    /// one that single sign-on covers, because the method of the login says that.
-    pub(crate) fn grounds(&self) -> PlanSummary {
-        let is_implied = |it: &_| matches!(it, (Factor::Password, Waiver::CheckedByClient | Waiver::SingleSignOn));
-        PlanSummary {
-            rule: self.rule.as_ref().map(|rule| rule.id),
-            waiver: self
-                .waived
-                .iter()
-                .copied()
-                .find(|it| !is_implied(it))
-                .map(|(_, waiver)| waiver),
-            device: self.device,
-            risk: self.risk,
-            asked_password: self.risk.map(|_| self.asks_for_password()),
-            sso: self.sso.as_ref().map(|sso| SsoUse {
-                session: sso.session,
-                asked_password: self.asks_for_password(),
-            }),
-            ..PlanSummary::default()
-        }
-    }
-
-    /// The plan for the same login by a passkey, which is two factors in one and has a PIN of its own. Unchanged if the
-    /// application does not accept passkeys.
-    pub fn by_passkey(self) -> Plan {
-        if !self.takes_passkey {
-            return self;
-        }
-        let has_password = self.application.asks_for_password();
-        Plan {
-            factors: smallvec![Factor::Code(CodeKinds::PASSKEY)],
-            is_open_to_guesses: false,
-            typed_before: 0,
-            waived: PerFactor::from_iter(has_password.then_some((Factor::Password, Waiver::Passkey))),
-            enrols: false,
-            device: None,
-            sso: None,
-            step_up: None,
-            // A passkey proves every switched factor of an application that accepts it.
-            risk: self.risk.map(|action| match action {
-                RiskAction::Observed | RiskAction::Refused => action,
-                _ => RiskAction::Unchanged,
-            }),
-            refused: self.refused.filter(|why| !why.is_lifted_by_passkey()),
-            ..self
-        }
-    }
+    may_ask_nothing: bool,
+    machine: Option<MachineId>,
+    /// The browser for which [`Waiver::Device`] is offered.
+    trusted_browser: Option<DeviceId>,
+    sso: Option<Inherited>,
+    has_prompts: bool,
+    upstream: Option<UpstreamId>,
+    has_certificate: bool,
+    is_resumed: bool,
+    risk: Option<RiskAction>,
+    step_up: Option<step_up::StepUp>,
+    required_code: Option<RequiredCode>,
+    shortfall: Option<Shortfall>,
+    refused: Option<Refused>,
 }
 
 /// The plan for a login. None if the client's application does not exist, which `decide` never allows.
@@ -372,20 +130,21 @@ pub fn plan_by<'a>(
     rules: impl IntoIterator<Item = &'a Arc<Rule>>,
     context: &LoginContext<'_>,
 ) -> Option<Plan> {
-    let plan = guarded_plan(state, rules, context)?;
-    let policy = state.risk_policy_of(&plan.application).map(|it| &it.settings);
-    let rated = plan.with_request_and_rating(state, context, policy);
-    let plan = rated.with_reauthentication(state, context, policy);
-    Some(
-        plan.with_separate_channels(state, context)
-            .with_password_origin(state, context),
-    )
+    let rules = Vec::from_iter(rules); // compare
+    let expected = previous::plan_by(state, rules.iter().copied(), context); // compare
+    let usual = usual_plan(state, rules, context)?;
+    let policy = state.risk_policy_of(&usual.application).map(|it| &it.settings);
+    let mut plan = usual.with_request_and_rating(state, context, policy);
+    plan.offer_reauthentication(state, context, policy);
+    plan.guard_credentials(state, context);
+    comparison::check(&plan, expected, state.level()); // compare
+    Some(plan)
 }
 
 /// What would be done with a rated login if the risk policy of its application had these settings.
 pub fn risk_action(state: &State, context: &LoginContext<'_>, policy: &RiskPolicySettings) -> Option<RiskAction> {
-    let plan = guarded_plan(state, state.rules(), context)?;
-    plan.with_request_and_rating(state, context, Some(policy)).risk
+    let usual = usual_plan(state, state.rules(), context)?;
+    usual.with_request_and_rating(state, context, Some(policy)).risk
 }
 
 /// The policy by which a login has to be rated before it is planned.
@@ -394,36 +153,39 @@ pub fn risk_policy<'a>(state: &'a State, context: &LoginContext<'_>) -> Option<&
     state.risk_policy_of(&choice.application)
 }
 
-/// The first three steps, without the client's request.
-fn guarded_plan<'a>(
+/// The first three steps.
+fn usual_plan<'a>(
     state: &State,
     rules: impl IntoIterator<Item = &'a Arc<Rule>>,
     context: &LoginContext<'_>,
 ) -> Option<Plan> {
-    let kind = state.kind_of(context.client);
+    let (kind, level) = (state.kind_of(context.client), state.level());
     let choice = choice::choose(state, rules, kind, context)?;
     let (rule, passed, application) = (choice.rule, choice.passed, choice.application);
     let may_trust = context.user.is_some_and(|user| user.may_trust(state.policy()));
+    let admits_trust = kind.admits_trust() || !level.has(LevelRule::TrustNeedsProof);
     let mut plan = Plan {
         kind,
-        refused: refused(rule.as_ref(), context, state.level()).or_else(|| undecided(state, &passed, context)),
+        refused: refused(rule.as_ref(), context, level).or_else(|| undecided(state, &passed, context)),
         rule,
         passed,
-        factors: factors::in_order_of_judging(&application.factors),
-        own: application.own,
+        demands: Demands::new(level, Source::Application, application.factors.iter().copied()),
+        own: match context.user {
+            Some(user) => state.own_rules(application.own, kind, user),
+            None => application.own,
+        },
         takes_passkey: application.takes_passkey(),
         passkeys: application.passkeys.clone(),
-        accepts_trust: may_trust && !application.refuses_trust && (kind.admits_trust() || state.level() < Level::THIRD),
+        accepts_trust: may_trust && admits_trust && !application.refuses_trust,
         application,
         typed_before: 0,
-        waived: PerFactor::new(),
         deadline: None,
         mails_links: false,
         enrols: false,
         is_open_to_guesses: false,
         may_ask_nothing: context.client.allows_logon_without_code(),
         machine: state.machine_of(context.client.id, context.nas_identifier),
-        device: None,
+        trusted_browser: None,
         sso: None,
         risk: None,
         step_up: None,
@@ -435,8 +197,12 @@ fn guarded_plan<'a>(
         is_resumed: false,
         base: choice.base,
     };
-    let is_multi_factor = plan.apply_kind(state, context) || plan.ask_for_required_mfa(state, context);
-    plan.guard(state, context, is_multi_factor);
+    plan.demand_for_kind(state, context);
+    let is_multi_factor = plan.offer_waivers(state, context);
+    plan.offer_enrolment(state, context);
+    let is_multi_factor = is_multi_factor || plan.ask_for_required_mfa(state, context);
+    plan.guard_login(state, context, is_multi_factor);
+    plan.fit_to_client(state, context);
     Some(plan)
 }
 

@@ -1,17 +1,15 @@
 //! What only RADIUS clients waive: for a certificate, for an upstream, and when a device re-authenticates.
 
-use smallvec::smallvec;
-
 use crate::{
     gate::Remembered,
-    plan::{LoginContext, Plan, Waiver, factors::extract, has_never_enrolled},
+    plan::{LoginContext, Plan, Source, Waiver, has_never_enrolled},
     risk::RiskAction,
     stored::{
         configured::{ApplicationSettings, Factor, RiskPolicySettings},
         records::{CodeKind, NetworkSession, User},
         state::State,
     },
-    values::level::Level,
+    values::level::LevelRule,
 };
 
 impl ApplicationSettings {
@@ -24,7 +22,7 @@ impl ApplicationSettings {
 
 impl Plan {
     /// Runs after the waivers that all clients have. Returns whether the login counts as more than one factor.
-    pub(super) fn waive_for_network(
+    pub(super) fn offer_for_network(
         &mut self,
         state: &State,
         context: &LoginContext<'_>,
@@ -35,35 +33,43 @@ impl Plan {
             let needs_code = context.user.is_some_and(|user| user.needs_mfa(state.policy()));
             let is_enough = options.certificate_alone && !self.application.refuses_trust && !needs_code;
             self.has_certificate = true;
-            self.waive_where(Waiver::Certificate, |factor| is_enough || factor == Factor::Password);
+            self.offer_to_device(Waiver::Certificate, |factor| is_enough || factor == Factor::Password);
             return self.asks_for_code();
         }
-        let is_unmigrated = |_: &_| self.asks_for_code() && context.user.is_none_or(|it| has_never_enrolled(state, it));
-        let is_enough = |_: &_| state.level() < Level::FOURTH || self.application.takes_upstream_code();
-        let migration = options.migration_upstream.filter(is_unmigrated).filter(is_enough);
-        self.upstream = migration.or(options.password_upstream);
-        if migration.is_some() {
-            self.waive_where(Waiver::Upstream, |factor| factor != Factor::Password);
+        self.upstream = options.password_upstream;
+        if options.migration_upstream.is_some() && self.has_token_upstream(state, context) {
+            self.upstream = options.migration_upstream;
+            self.offer_to_device(Waiver::Upstream, |factor| factor != Factor::Password);
             // Everything that the user enters is passed on as the password.
-            self.factors = smallvec![Factor::Password];
+            if !self.asks_for_password() {
+                self.demands.add(Source::Application, Factor::Password);
+            }
         }
         is_multi_factor
     }
 
-    /// The last step of planning, so the session's proof is compared with everything that a full login would need now.
-    pub(super) fn with_reauthentication(
-        mut self,
+    /// Whether a migration upstream would check the code of this login.
+    fn has_token_upstream(&self, state: &State, context: &LoginContext<'_>) -> bool {
+        if !self.asks_for_code() || context.user.is_some_and(|user| !has_never_enrolled(state, user)) {
+            return false;
+        }
+        !state.level().has(LevelRule::UpstreamCodes) || self.application.takes_upstream_code()
+    }
+
+    /// The last offer, so the session's proof is compared with everything that a full login would need now.
+    pub(super) fn offer_reauthentication(
+        &mut self,
         state: &State,
         context: &LoginContext<'_>,
         policy: Option<&RiskPolicySettings>,
-    ) -> Plan {
+    ) {
         let Some((options, user)) = context.client.radius.as_deref().zip(context.user) else {
-            return self;
+            return;
         };
         // A Wi-Fi login has no address, so it is never rated Safe. That alone must not cause a prompt at every roam.
         let rated = policy.zip(context.rating);
         if rated.is_some_and(|(policy, rating)| policy.enforces && rating.score >= policy.thresholds.low) {
-            return self;
+            return;
         }
         let has_first_factor = self.asks_for_password() || self.has_certificate;
         // Codes that come before the password are asked for before the user is known.
@@ -77,7 +83,7 @@ impl Plan {
                 let id = NetworkSession::id_of(context.client.id, station);
                 (Some((user.id, id)), Waiver::Station)
             }
-            _ => return self,
+            _ => return,
         };
         let own = key.filter(|(owner, _)| *owner == user.id);
         let session = own.and_then(|key| state.memory().network_sessions.find(key));
@@ -89,18 +95,17 @@ impl Plan {
             });
         let valid = remembered.filter(|it| it.is_valid(state, context.now_ms));
         // A station proves its first factor again, and is approved again.
-        let needs_conditions = waiver == Waiver::Resumed || state.level() < Level::FOURTH;
+        let needs_conditions = waiver == Waiver::Resumed || !state.level().has(LevelRule::ProofConditions);
         let proof = valid.and_then(|it| it.proof(state, context.now_ms));
         if proof
             .is_some_and(|it| self.is_met_by(state, &it) && (!needs_conditions || self.accepts_conditions(state, &it)))
         {
-            self.waive_where(waiver, |factor| waiver == Waiver::Resumed || factor != Factor::Password);
+            self.offer_to_device(waiver, |_| true);
             self.is_resumed = waiver == Waiver::Resumed;
             if self.step_up.take().is_some() {
                 self.risk = Some(RiskAction::Unchanged);
             }
         }
-        self
     }
 
     fn may_resume(&self, state: &State, user: &User, now_ms: u64) -> bool {
@@ -117,14 +122,9 @@ impl Plan {
         self.asks_for_password() && self.upstream.is_none()
     }
 
-    /// Whether any factor is waived for this reason.
-    pub fn waives(&self, waiver: Waiver) -> bool {
-        self.waived.iter().any(|(_, why)| *why == waiver)
-    }
-
-    fn waive_where(&mut self, waiver: Waiver, is_waived: impl Fn(Factor) -> bool) {
-        let waived = extract(&mut self.factors, is_waived);
-        self.waived.extend(waived.into_iter().map(|factor| (factor, waiver)));
+    /// After any of these waivers, no code is entered before the password.
+    fn offer_to_device(&mut self, waiver: Waiver, applies: impl Fn(Factor) -> bool) {
+        self.demands.offer(waiver, applies);
         self.typed_before = 0;
     }
 }

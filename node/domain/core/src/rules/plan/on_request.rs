@@ -8,7 +8,7 @@
 
 use crate::{
     limits,
-    plan::{LoginContext, Plan, Waiver, factors::extract, has_one_for_each},
+    plan::{LoginContext, Plan, Source, Waiver, has_one_for_each},
     risk::RiskAction,
     stored::{
         configured::{Factor, RiskPolicySettings},
@@ -45,8 +45,11 @@ impl Plan {
             return false;
         }
         // A user without a suitable token is asked too, and so learns what is missing.
-        let plans = self.stronger_plans(state, context, Strength::MultiFactor).into_iter();
-        let Some(plan) = plans.min_by_key(|plan| plan.find_shortfall(state, context).is_some()) else {
+        let plans = self.candidates(state, context, Source::RequiredMfa, Strength::MultiFactor);
+        let Some(plan) = plans
+            .into_iter()
+            .min_by_key(|plan| plan.find_shortfall(state, context).is_some())
+        else {
             return false;
         };
         *self = plan;
@@ -85,22 +88,22 @@ impl Plan {
     /// Whether proving this plan also proves each code that the other one asks for.
     fn has_codes_of(&self, other: &Plan) -> bool {
         let inherited = self
-            .waived
+            .waived()
             .iter()
             .filter(|it| it.1 == Waiver::SingleSignOn)
             .map(|it| &it.0);
-        let own = Vec::from_iter(self.factors.iter().chain(inherited).filter_map(|it| it.code_kinds()));
-        let asked = Vec::from_iter(other.factors.iter().filter_map(|it| it.code_kinds()));
+        let own = Vec::from_iter(self.factors().iter().chain(inherited).filter_map(|it| it.code_kinds()));
+        let asked = Vec::from_iter(other.factors().iter().filter_map(|it| it.code_kinds()));
         has_one_for_each(&asked, &own, |asked, own| own.without(asked).is_empty())
     }
 
     fn as_requested(&self, state: &State, context: &LoginContext<'_>, strength: Strength) -> Result<Plan, Shortfall> {
         let mut shortfall = Shortfall::NotOffered;
-        for mut plan in self.stronger_plans(state, context, strength) {
+        for mut plan in self.candidates(state, context, Source::Request, strength) {
             let found = plan.find_shortfall(state, context);
-            plan.guard(state, context, true);
+            plan.fit_to_client(state, context);
             // A token is of no use without its PIN, or if its mailbox or phone has reset the password.
-            let is_unusable = plan.clone().with_separate_channels(state, context).refused != self.refused;
+            let is_unusable = self.refused.is_none() && (plan.refused.is_some() || plan.shares_channel(state, context));
             let Some(found) = found.or(is_unusable.then_some(Shortfall::NoToken)) else {
                 return Ok(plan);
             };
@@ -144,7 +147,7 @@ impl Plan {
         !self.application.on_request.is_empty()
             && !self.kind.controls_accounts()
             && !self.enrols
-            && (!self.factors.is_empty() || self.has_certificate || self.may_ask_nothing)
+            && (!self.factors().is_empty() || self.has_certificate || self.may_ask_nothing)
     }
 
     /// Whether any code that the user holds would be a second kind of factor.
@@ -152,60 +155,51 @@ impl Plan {
         self.asks_for_password()
             || self.has_certificate
             || context.client_checks_password(state.level())
-            || self.factors.contains(&Factor::Code(CodeKinds::of(&[CodeKind::Static])))
+            || self
+                .factors()
+                .contains(&Factor::Code(CodeKinds::of(&[CodeKind::Static])))
     }
 
     /// The plans that reach a strength: first with one of the application's own codes, then with an added one.
-    fn stronger_plans(&self, state: &State, context: &LoginContext<'_>, strength: Strength) -> Vec<Plan> {
+    fn candidates(&self, state: &State, context: &LoginContext<'_>, source: Source, strength: Strength) -> Vec<Plan> {
         let has_first_factor = self.has_first_factor(state, context);
         let is_enough = |kind: &CodeKind| match has_first_factor {
             true => Strength::of_kind(*kind) >= strength,
             false => *kind == CodeKind::Passkey && self.takes_passkey,
         };
-        let usual = self.with_waived_codes();
-        let added = (has_first_factor && usual.factors.len() < limits::FACTORS_PER_APPLICATION)
-            .then_some(self.application.on_request);
-        let codes = usual.factors.iter().map(|factor| factor.code_kinds()).chain([added]);
-        let plans = codes.enumerate().filter_map(|(place, kinds)| {
-            let kinds: CodeKinds = kinds?.iter().filter(is_enough).collect();
-            (!kinds.is_empty()).then(|| usual.with_code_at(place, RequiredCode { strength, kinds }))
-        });
-        plans.collect()
-    }
-
-    /// The plan in which no network, grace period or trusted browser replaces a code.
-    fn with_waived_codes(&self) -> Plan {
-        let mut plan = self.clone();
-        let ends = |it: (Factor, Waiver)| {
-            matches!(
-                it,
-                (
-                    Factor::Code(_),
-                    Waiver::TrustedNetwork | Waiver::Migration | Waiver::Device
-                )
-            )
-        };
-        let ended = extract(&mut plan.waived, ends);
-        plan.factors.extend(ended.into_iter().map(|(code, _)| code));
-        plan.device = None;
+        let mut raised = self.clone();
+        raised.demands.raise_codes(source);
         // A RADIUS client may still remember a station, or Wi-Fi would ask for a code at every roam.
-        plan.accepts_trust &= !self.kind.has_browser();
-        plan
+        raised.accepts_trust &= !self.kind.has_browser();
+        let mut codes = Vec::from_iter(raised.factors().iter().filter_map(|factor| factor.code_kinds()));
+        if has_first_factor && raised.factors().len() < limits::FACTORS_PER_APPLICATION {
+            codes.push(self.application.on_request);
+        }
+        let mut candidates = Vec::new();
+        for (index, kinds) in codes.into_iter().enumerate() {
+            let kinds: CodeKinds = kinds.iter().filter(is_enough).collect();
+            if !kinds.is_empty() {
+                candidates.push(raised.with_code_at(index, source, RequiredCode { strength, kinds }));
+            }
+        }
+        candidates
     }
 
-    /// The plan with this code in place of one of its factors, or after the last.
-    fn with_code_at(&self, place: usize, required: RequiredCode) -> Plan {
+    /// The plan with this code in place of one of its codes, or after the last.
+    fn with_code_at(&self, index: usize, source: Source, required: RequiredCode) -> Plan {
         let mut plan = self.clone();
         plan.required_code = Some(required);
-        if let Some(factor) = plan.factors.get_mut(place) {
-            *factor = Factor::Code(required.kinds);
+        if index < self.code_count() {
+            plan.demands.edit_codes(|codes| codes[index] = required.kinds);
             return plan;
         }
         // No challenge follows the signature of a passkey.
-        if let Some(Factor::Code(last)) = plan.factors.last_mut() {
-            *last = last.without(CodeKinds::PASSKEY);
-        }
-        plan.factors.push(Factor::Code(required.kinds));
+        plan.demands.edit_codes(|codes| {
+            if let Some(last) = codes.last_mut() {
+                *last = last.without(CodeKinds::PASSKEY);
+            }
+        });
+        plan.demands.add(source, Factor::Code(required.kinds));
         plan.takes_passkey = false;
         plan
     }

@@ -3,9 +3,9 @@
 //! No other login gives a role. That includes portals, because a token that is enrolled there inherits its origin.
 
 use crate::{
-    plan::{LoginContext, Plan, Refused},
+    plan::Plan,
     stored::{
-        records::{ProvenCode, Token, User},
+        records::{ProvenCode, Token},
         state::State,
     },
 };
@@ -25,14 +25,5 @@ impl Plan {
     pub(super) fn accepts_origin_of_code(&self, state: &State, code: &ProvenCode) -> bool {
         let token = code.token.and_then(|id| state.token(id));
         token.is_none_or(|token| self.accepts_origin(state, token))
-    }
-
-    /// Runs last, because a risk policy can add the password.
-    pub(super) fn with_password_origin(mut self, state: &State, context: &LoginContext<'_>) -> Plan {
-        let is_unconfirmed = |user: &User| !user.password_origin().opens(user, state.policy());
-        if self.kind.guards_staff() && self.follows_password() && context.user.is_some_and(is_unconfirmed) {
-            self.refused.get_or_insert(Refused::UnconfirmedPassword);
-        }
-        self
     }
 }

@@ -6,7 +6,7 @@ use crate::{
         records::{CodeKind, CodeMethod, Proof, ProvenCode, Standing, Token, Voucher},
         state::State,
     },
-    values::{level::Level, outcome::Reason},
+    values::{level::LevelRule, outcome::Reason},
 };
 
 impl Plan {
@@ -24,7 +24,7 @@ impl Plan {
         self.application.enabled
             && self.refused.is_none()
             && !self.enrols
-            && (!self.factors.is_empty() || self.has_certificate || self.is_proven_by_client())
+            && (!self.factors().is_empty() || self.has_certificate || self.is_proven_by_client())
             && self.has_factors_in(state, proof)
     }
 
@@ -43,7 +43,7 @@ impl Plan {
                 && (self.accepts_trust || !proof.is_from_trust)
                 && !(is_email_code(code) && needs_link())
         };
-        let asked: PerFactor<_> = self.factors.iter().filter_map(|factor| factor.code_kinds()).collect();
+        let asked: PerFactor<_> = self.factors().iter().filter_map(|factor| factor.code_kinds()).collect();
         let codes: PerFactor<&ProvenCode> = proof.codes.iter().filter(counts).collect();
         (proof.has_password || !self.asks_for_password())
             && has_one_for_each(&asked, &codes, |kinds, code| code.suits(kinds))
@@ -70,7 +70,7 @@ impl Plan {
     /// check a login now. A proof that replaces a whole login needs this besides its factors.
     pub(crate) fn accepts_conditions(&self, state: &State, proof: &Proof) -> bool {
         let required = self.application.approval.as_ref();
-        if state.level() < Level::FOURTH {
+        if !state.level().has(LevelRule::ProofConditions) {
             return proof.is_approved || required.is_none();
         }
         let is_vouched = match self.voucher() {

@@ -1,20 +1,18 @@
 //! Applies the rating of a login to its plan: no change, a step-up, or a refusal.
 
-use std::borrow::Cow;
-
 use crate::{
-    plan::{LoginContext, Plan, Refused, Waiver},
+    plan::{LoginContext, Plan, Refused},
     risk::{RiskAction, RiskLevel, Signal},
     stored::{
         configured::{ApplicationRisk, Client, RiskPolicySettings, StepUpFallback},
         records::User,
         state::State,
     },
-    values::{level::Level, outcome::Reason},
+    values::outcome::Reason,
 };
 
 impl Plan {
-    /// The last steps of planning: single sign-on, and what the rating requires under this policy.
+    /// The plan with single sign-on, and with what the rating requires under this policy.
     pub(super) fn with_rating(
         self,
         state: &State,
@@ -31,13 +29,12 @@ impl Plan {
         if rating.level == RiskLevel::Safe {
             return by_sso.unwrap_or(self).after(RiskAction::Unchanged);
         }
-        let switches = &*self.switches_here(state, switches);
         let usual = by_sso.unwrap_or_else(|| self.clone());
         let mut stepped = self.stepped_up(state, context, switches);
         // A missing database or address must not stop a login that gives no other cause for concern.
         let lacks_only_data = rating.score < policy.thresholds.low && rating.has(Signal::is_missing_data);
         let allows = |fallback| fallback == StepUpFallback::Allow || lacks_only_data;
-        let is_same = stepped.factors == usual.factors;
+        let is_same = stepped.factors() == usual.factors();
         let takes_code_unasked = || stepped.takes_code_unasked(state, context, allows(policy.without_prompt));
         let can_prompt =
             !is_same && (self.has_prompts || takes_code_unasked() || stepped.narrow_to_push(state, context, &usual));
@@ -57,17 +54,6 @@ impl Plan {
         };
         // A refused login starts like a step-up, so that a stranger cannot tell the two apart.
         if can_prompt { stepped } else { usual }.after(action)
-    }
-
-    /// A migration upstream checks the application's code in every login, so a step-up has no need to ask for it.
-    fn switches_here<'a>(&self, state: &State, switches: &'a ApplicationRisk) -> Cow<'a, ApplicationRisk> {
-        match self.waives(Waiver::Upstream) && state.level() >= Level::FOURTH {
-            true => Cow::Owned(ApplicationRisk {
-                codes: Box::default(),
-                ..switches.clone()
-            }),
-            false => Cow::Borrowed(switches),
-        }
     }
 
     /// As much of a step-up as the user has tokens for.

@@ -1,15 +1,15 @@
 //! Single sign-on: factors that the browser has proven for another client are not asked for again.
 //!
-//! This runs after the guards, so they see the login as if the user proved every factor in it.
+//! The guards of the login have run by then, and have seen it as if the user proved every factor in it.
 //!
 //! A client without single sign-on relies on its own session in the same way, but only to add a requested code.
 
 use crate::{
     method,
-    plan::{LoginContext, PerFactor, Plan, Waiver, factors::extract, is_newcomer},
+    plan::{Demands, LoginContext, Plan, Waiver, is_newcomer},
     stored::{
         configured::Factor,
-        records::{CodeKind, Proof, ProvenCode, SharedProof, User},
+        records::{CodeKind, Proof, ProvenCode, SharedProof, SsoSession, User},
         state::State,
     },
     values::ids::{SessionId, TokenId},
@@ -38,7 +38,28 @@ impl Plan {
             Some(portal) => state.claimed_sso(portal, claim, context.now_ms)?,
             None => own.as_ref().filter(|it| it.claim() == claim)?,
         };
-        let usable = session.usable_factors(state, context.now_ms);
+        let (demands, others) = self.demands.split(Waiver::SingleSignOn);
+        let coverable = Plan {
+            demands,
+            takes_passkey: self.takes_passkey && others.asked().is_empty(),
+            ..self.clone()
+        };
+        let mut plan = coverable.covered_by(state, user, session, context.now_ms)?;
+        let only_renews = own.is_some() && !plan.asks_for_code();
+        if only_renews {
+            return None;
+        }
+        plan.demands.join(others);
+        plan.takes_passkey = self.takes_passkey;
+        if self.step_up.is_some() {
+            // No challenge follows the signature of a passkey.
+            plan.demands.put_last(|kinds| kinds.contains(CodeKind::Passkey));
+        }
+        Some(plan)
+    }
+
+    fn covered_by(self, state: &State, user: &User, session: &SsoSession, now_ms: u64) -> Option<Plan> {
+        let usable = session.usable_factors(state, now_ms);
         let proof = usable.with_codes_where(|code| {
             self.accepts_method(code, &session.proof)
                 && self.meets_passkey_policy(state, code)
@@ -46,47 +67,44 @@ impl Plan {
         });
         let mut plan = self.clone().by_passkey();
         if !plan.is_met_by(state, &proof.without_unverified_passkeys()) {
-            plan = self.clone();
+            plan = self;
         }
-        let (covered, tokens) = match plan.is_met_by(state, &proof) {
-            true => {
-                let (_, tokens) = plan.clone().remove_covered(&proof);
-                (std::mem::take(&mut plan.factors), tokens)
-            }
-            false if plan.can_be_completed(state, user, &proof, context.now_ms) => plan.remove_covered(&proof),
-            false => plan.remove_covered(&proof.with_codes_where(|_| false)),
+        let tokens = if plan.is_met_by(state, &proof) {
+            let tokens = offer_proof(&mut plan.demands.clone(), &proof);
+            plan.demands.offer(Waiver::SingleSignOn, |_| true);
+            tokens
+        } else if plan.can_be_completed(state, user, &proof, now_ms) {
+            offer_proof(&mut plan.demands, &proof)
+        } else {
+            offer_proof(&mut plan.demands, &proof.with_codes_where(|_| false))
         };
         // A cookie must not lead to a new password or a first token, so those logins start with the password.
-        let takes_password = plan.asks_for_password() || covered.contains(&Factor::Password);
         let changes_account = plan.enrols
             || (plan.asks_for_code() && is_newcomer(state, user))
-            || (takes_password && user.is_password_due(&state.policy().passwords, context.now_ms));
-        let only_renews = own.is_some() && !plan.asks_for_code();
-        if covered.is_empty() || changes_account || only_renews {
+            || (plan.follows_password() && user.is_password_due(&state.policy().passwords, now_ms));
+        if changes_account || !plan.waives(Waiver::SingleSignOn) {
             return None;
         }
-        let of_password = proof.time_of_password().filter(|_| covered.contains(&Factor::Password));
         let used = proof
             .codes
             .iter()
             .filter(|it| it.token.is_some_and(|id| tokens.contains(&id)));
-        let proven_ms = used.map(|code| proof.time_of(code)).chain(of_password).min();
-        let waived = covered.into_iter().map(|factor| (factor, Waiver::SingleSignOn));
-        Some(Plan {
-            waived: waived.chain(plan.waived).collect(),
-            typed_before: 0,
-            sso: Some(Inherited {
-                session: session.id,
-                tokens,
-                proven_ms: proven_ms.unwrap_or(0),
-            }),
-            ..plan
-        })
+        let mut times = Vec::from_iter(used.map(|code| proof.time_of(code)));
+        if plan.inherits_password() {
+            times.extend(proof.time_of_password());
+        }
+        plan.typed_before = 0;
+        plan.sso = Some(Inherited {
+            session: session.id,
+            tokens,
+            proven_ms: times.into_iter().min().unwrap_or(0),
+        });
+        Some(plan)
     }
 
     /// Whether single sign-on covers the password.
     pub(crate) fn inherits_password(&self) -> bool {
-        self.waived.contains(&(Factor::Password, Waiver::SingleSignOn))
+        self.waived().contains(&(Factor::Password, Waiver::SingleSignOn))
     }
 
     /// Whether single sign-on or a trusted browser covers a factor with this token.
@@ -114,34 +132,32 @@ impl Plan {
     /// Whether the user has another token for each code that the proof leaves. If not, a token of the proof may be
     /// needed for a different factor than the one that it would cover.
     fn can_be_completed(&self, state: &State, user: &User, proof: &Proof, now_ms: u64) -> bool {
-        let mut rest = self.clone();
-        let (_, taken) = rest.remove_covered(proof);
+        let mut rest = self.demands.clone();
+        let taken = offer_proof(&mut rest, proof);
         let mut others = method::ready(state.tokens_of(user.id), now_ms);
         others.retain(|token| !taken.contains(&token.id));
-        let mut asked = rest.factors.iter().filter_map(|factor| factor.code_kinds());
+        let mut asked = rest.asked().iter().filter_map(|factor| factor.code_kinds());
         asked.all(|kinds| others.iter().any(|token| kinds.suit(token.kind.code_kind())))
     }
+}
 
-    /// Returns the factors that it has removed, and the tokens that cover them.
-    fn remove_covered(&mut self, proof: &Proof) -> (PerFactor<Factor>, Vec<TokenId>) {
-        let is_proven_password = |factor: Factor| factor == Factor::Password && proof.has_password;
-        let mut covered = extract(&mut self.factors, is_proven_password);
-        let mut tokens = Vec::new();
-        for code in &proof.codes {
-            let asked = self
-                .factors
-                .iter()
-                .enumerate()
-                .filter_map(|(place, it)| Some((place, it.code_kinds()?)));
-            // A code covers the most demanding factor that it suits, which leaves the user the widest choice.
-            let best = asked
-                .filter(|(_, kinds)| code.suits(*kinds))
-                .min_by_key(|(_, kinds)| kinds.iter().count());
-            if let Some((place, _)) = best {
-                covered.push(self.factors.remove(place));
-                tokens.extend(code.token);
-            }
-        }
-        (covered, tokens)
+/// Offers single sign-on for the factors that the proof has. Returns the tokens that cover them.
+fn offer_proof(demands: &mut Demands, proof: &Proof) -> Vec<TokenId> {
+    if proof.has_password {
+        demands.offer(Waiver::SingleSignOn, |factor| factor == Factor::Password);
     }
+    let mut tokens = Vec::new();
+    for code in &proof.codes {
+        let asked = demands.asked().iter().enumerate();
+        let codes = asked.filter_map(|(index, it)| Some((index, it.code_kinds()?)));
+        // A code covers the most demanding factor that it suits, which leaves the user the widest choice.
+        let best = codes
+            .filter(|(_, kinds)| code.suits(*kinds))
+            .min_by_key(|(_, kinds)| kinds.iter().count());
+        if let Some((index, _)) = best {
+            demands.offer_at(index, Waiver::SingleSignOn);
+            tokens.extend(code.token);
+        }
+    }
+    tokens
 }

@@ -1,94 +1,77 @@
-//! What each kind of client contributes to a plan: the factors that it waives, or asks for in place of the
-//! application's. The guards run afterwards, for every kind alike.
-
-use smallvec::smallvec;
+//! What each kind of client demands, and the waivers that a login qualifies for before it is stepped up.
 
 use crate::{
     gate::Remembered,
-    plan::{
-        LoginContext, PerFactor, Plan, Refused, Waiver, deadline::must_use_temporary_code, has_never_enrolled,
-        has_passkey, is_newcomer, needs_first_token,
-    },
+    plan::{Demands, LoginContext, Plan, Refused, Source, Waiver, deadline::must_use_temporary_code, is_newcomer},
     stored::{
-        configured::{Enrolment, Factor},
-        records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
+        configured::Factor,
+        records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Trusted, is_multi_factor},
         state::State,
     },
-    values::level::Level,
+    values::level::LevelRule,
 };
 
 impl Plan {
-    /// Returns whether the login counts as more than one factor.
-    pub(super) fn apply_kind(&mut self, state: &State, context: &LoginContext<'_>) -> bool {
-        let (is_multi_factor, may_enrol) = match self.kind {
-            ClientKind::Radius => {
-                let is_multi_factor = self.waive_as_configured(state, context);
-                (self.waive_for_network(state, context, is_multi_factor), true)
-            }
-            ClientKind::Ldap | ClientKind::Api | ClientKind::LoginPage => {
-                (self.waive_as_configured(state, context), true)
-            }
-            ClientKind::ExternalMfa => {
-                self.ask_as_external_mfa();
-                (self.waive_as_configured(state, context), false)
-            }
+    /// Adapts the application's demands to the kind of client.
+    pub(super) fn demand_for_kind(&mut self, state: &State, context: &LoginContext<'_>) {
+        match self.kind {
+            ClientKind::Radius | ClientKind::Ldap | ClientKind::Api | ClientKind::LoginPage | ClientKind::Machine => {}
+            ClientKind::ExternalMfa => self.ask_as_external_mfa(),
             ClientKind::SecondFactor => {
                 // Only a waiver can leave nothing to prove. An application without a code rejects every login.
                 self.may_ask_nothing = self.application.asks_for_code();
-                (
-                    self.waive_as_configured(state, context),
-                    context.client.enrols_first_factor(),
-                )
             }
-            ClientKind::Machine => {
-                let is_multi_factor = self.waive_as_configured(state, context);
-                self.ask_for_possession(state, context);
-                (is_multi_factor, false)
-            }
-            ClientKind::Console => {
-                self.ask_as_console(state, context);
-                (self.waive_as_configured(state, context), true)
-            }
-            ClientKind::Portal => {
-                self.ask_as_portal(state, context);
-                // A newcomer is here to get a second factor.
-                let is_new = context.user.is_some_and(|user| is_newcomer(state, user));
-                (self.factors.len() > 1 || is_new, false)
-            }
-            ClientKind::Reset => {
-                self.ask_as_reset(state, context);
-                (true, false)
-            }
-        };
-        // A trusted browser counts as the second factor, because a code was proven in it.
-        self.recognise(state, context);
-        if may_enrol {
-            self.enrol(state, context);
+            ClientKind::Console => self.ask_as_console(state, context),
+            ClientKind::Portal => self.ask_as_portal(state, context),
+            ClientKind::Reset => self.ask_as_reset(state, context),
         }
-        is_multi_factor
     }
 
-    /// Applies the waivers of the client and the application. A password that the client has checked counts as a
-    /// factor; any other waived factor does not.
-    fn waive_as_configured(&mut self, state: &State, context: &LoginContext<'_>) -> bool {
-        self.settle_password(state, context);
-        let trusted = context.trusted(state.level());
-        self.typed_before = self.codes_before_password(trusted);
-        // Migration comes first: a user who needs only the password has to prove at least that.
-        self.migrate(state, context);
-        if let Some(trusted) = trusted {
-            self.waive(trusted.waives, Waiver::TrustedNetwork);
+    /// Returns whether the login counts as more than one factor. A password that the client has checked counts as a
+    /// factor, and so does a trusted browser, because a code was proven in it. Any other waived factor does not.
+    pub(super) fn offer_waivers(&mut self, state: &State, context: &LoginContext<'_>) -> bool {
+        // If the client checks passwords and nothing else is asked for, nothing remains to be proven, and the login fails.
+        let client_checks_password = context.client_checks_password(state.level());
+        if client_checks_password {
+            self.demands.offer(Waiver::CheckedByClient, |_| true);
         }
-        is_multi_factor(&self.factors, context.client_checks_password(state.level()))
+        let trusted = context.trusted(state.level());
+        // A grace period comes before a network: a user who needs only the password has to prove at least that.
+        if !matches!(self.kind, ClientKind::Portal | ClientKind::Reset) {
+            self.typed_before = self.codes_before_password(trusted);
+            self.offer_grace_period(state, context);
+        }
+        if let Some(trusted) = trusted {
+            self.offer_if_any_remains(Waiver::TrustedNetwork, trusted.waives);
+        }
+        let has_several = is_multi_factor(self.factors(), client_checks_password);
+        let is_multi_factor = match self.kind {
+            ClientKind::Radius => self.offer_for_network(state, context, has_several),
+            ClientKind::Machine => {
+                self.ask_for_possession(state, context);
+                has_several
+            }
+            // A newcomer is here to get a second factor.
+            ClientKind::Portal => self.factors().len() > 1 || context.user.is_some_and(|user| is_newcomer(state, user)),
+            ClientKind::Reset => true,
+            ClientKind::Ldap
+            | ClientKind::Api
+            | ClientKind::LoginPage
+            | ClientKind::ExternalMfa
+            | ClientKind::SecondFactor
+            | ClientKind::Console => has_several,
+        };
+        self.offer_trusted_browser(state, context);
+        is_multi_factor
     }
 
     /// Entra ID has no name for these methods, so it would refuse them after the user has proven one.
     pub(super) fn ask_as_external_mfa(&mut self) {
-        for factor in &mut self.factors {
-            if let Factor::Code(kinds) = factor {
+        self.demands.edit_codes(|codes| {
+            for kinds in codes {
                 *kinds = kinds.without(CodeKinds::of(&[CodeKind::Email, CodeKind::Link, CodeKind::Static]));
             }
-        }
+        });
     }
 
     /// At AD FS, one of the codes must not be static, because that is the same kind of factor as the password. An
@@ -98,15 +81,14 @@ impl Plan {
             return;
         }
         let known = CodeKinds::of(&[CodeKind::Static]);
-        let codes = self.factors.iter_mut().filter_map(|factor| match factor {
-            Factor::Code(kinds) if *kinds != known => Some(kinds),
-            _ => None,
+        self.demands.edit_codes(|codes| {
+            let others = codes.iter_mut().filter(|kinds| **kinds != known);
+            // Nothing changes if one of them takes no static code anyway.
+            match others.min_by_key(|kinds| kinds.contains(CodeKind::Static)) {
+                Some(kinds) => *kinds = kinds.without(known),
+                None => self.refused = self.refused.or(Some(Refused::MfaRequired)),
+            }
         });
-        // Nothing changes if one of them takes no static code anyway.
-        match codes.min_by_key(|kinds| kinds.contains(CodeKind::Static)) {
-            Some(kinds) => *kinds = kinds.without(known),
-            None => self.refused = self.refused.or(Some(Refused::MfaRequired)),
-        }
     }
 
     /// One code of a kind that can follow the PIN, and only once the PIN was right.
@@ -115,17 +97,13 @@ impl Plan {
             let (_, _, profile) = state.reset_awaiting(context.nas_identifier?, user, context.now_ms)?;
             Some(state.reset_factors(profile, user, context.now_ms))
         });
-        self.factors = smallvec![Factor::Code(kinds.unwrap_or_default())];
+        self.demands = Demands::new(
+            state.level(),
+            Source::Account,
+            [Factor::Code(kinds.unwrap_or_default())],
+        );
         if kinds.is_none() {
             self.refused.get_or_insert(Refused::NoReset);
-        }
-    }
-
-    /// If the client checks passwords and nothing else is asked for, nothing remains to be proven, and the login fails.
-    fn settle_password(&mut self, state: &State, context: &LoginContext<'_>) {
-        if context.client_checks_password(state.level()) && self.asks_for_password() {
-            self.factors.retain(|factor| *factor != Factor::Password);
-            self.waived.push((Factor::Password, Waiver::CheckedByClient));
         }
     }
 
@@ -138,26 +116,31 @@ impl Plan {
         }
     }
 
-    fn migrate(&mut self, state: &State, context: &LoginContext<'_>) {
+    fn offer_grace_period(&mut self, state: &State, context: &LoginContext<'_>) {
         self.deadline = self.find_deadline(state, context);
         let Some((user, deadline)) = context.user.zip(self.deadline) else {
             return;
         };
         if !deadline.has_passed(context.now_ms) && !must_use_temporary_code(state, user, context.now_ms) {
-            self.waive(FactorKind::Code, Waiver::Migration);
+            self.offer_if_any_remains(Waiver::Migration, FactorKind::Code);
         }
     }
 
     /// Whether the login has a password that trust and enrolment can rest on: its own, or a second-factor-only client's.
-    fn rests_on_password(&self) -> bool {
+    pub(super) fn rests_on_password(&self) -> bool {
         self.asks_for_password() || self.kind == ClientKind::SecondFactor
     }
 
-    /// A trusted browser replaces the codes that were proven in it, and never the password.
-    fn recognise(&mut self, state: &State, context: &LoginContext<'_>) {
-        let may_waive = |_: &_| self.accepts_trust && self.rests_on_password() && self.asks_for_code();
-        let shown = context.user.zip(context.device).filter(may_waive);
-        let Some(device) = shown.and_then(|(user, claim)| state.trusted_device(user, &claim, context.now_ms)) else {
+    /// A trusted browser stands for the codes that were proven in it.
+    fn offer_trusted_browser(&mut self, state: &State, context: &LoginContext<'_>) {
+        let Some((user, claim)) = context.user.zip(context.device) else {
+            return;
+        };
+        // A cookie alone must not be a way in.
+        if !(self.accepts_trust && self.rests_on_password() && self.asks_for_code()) {
+            return;
+        }
+        let Some(device) = state.trusted_device(user, &claim, context.now_ms) else {
             return;
         };
         let proof = Remembered::TrustedBrowser(device).proof(state, context.now_ms);
@@ -168,73 +151,18 @@ impl Plan {
         };
         let mut asked = self.clone();
         asked.offer_links(state, context);
-        let is_enough = state.level() < Level::THIRD || asked.is_satisfied_by(state, &proof);
+        let is_enough = !state.level().has(LevelRule::TrustNeedsProof) || asked.is_satisfied_by(state, &proof);
         if is_enough {
-            self.waive(FactorKind::Code, Waiver::Device);
-            self.device = Some(device.id);
+            self.offer_if_any_remains(Waiver::Device, FactorKind::Code);
+            self.trusted_browser = Some(device.id);
         }
     }
 
-    /// Runs after everything that waives factors: a user who needs no code needs no token. Without challenges, a key
-    /// cannot be shown.
-    fn enrol(&mut self, state: &State, context: &LoginContext<'_>) {
-        let way = self.application.enrolment;
-        let fits = || match self.kind == ClientKind::SecondFactor {
-            true => way.fits(&[&[Factor::Password][..], &self.factors[..]].concat()),
-            false => way.fits(&self.factors),
-        };
-        let is_possible = way != Enrolment::Off && self.asks_for_code() && fits();
-        let lacks_token = |user: &_| is_possible && self.has_prompts && needs_first_token(state, user);
-        let Some(user) = context.user.filter(|user| lacks_token(user)) else {
-            return;
-        };
-        let tokens = || state.tokens_of(user.id);
-        let ready = crate::method::ready(tokens(), context.now_ms);
-        let is_invited = ready.iter().any(|token| token.kind == TokenKind::Registration);
-        if self.may_ask_passkey() && has_passkey(state, user) && !is_invited {
-            return;
-        }
-        // A temporary code is asked for while it lasts. After it, only an invitation leads to a token.
-        let had_temporary = !has_never_enrolled(state, user);
-        let has_temporary = ready.iter().any(|token| token.kind.code_kind() == CodeKind::Temporary);
-        if had_temporary && (has_temporary || !is_invited) {
-            return;
-        }
-        // A token that staff enrol at another client would open the console. No one expects the first login of staff
-        // whose role comes from a group, so the password is not enough for them at the console either.
-        let is_staff_elsewhere = user.role != Role::User && self.kind != ClientKind::Console;
-        let needs_invitation = had_temporary
-            || !state.lets_password_enrol()
-            || state.is_super_admin_of_directory(user)
-            || user.mapped_role.is_some()
-            || (is_staff_elsewhere && state.level() >= Level::THIRD);
-        if way == Enrolment::ByPassword && !needs_invitation {
-            // The password alone would lead to a token, and that token around the passkey.
-            if has_passkey(state, user) || (is_staff_elsewhere && self.kind.has_sessions()) {
-                return;
-            }
-            self.factors.retain(|factor| *factor == Factor::Password);
-        } else {
-            // Someone who only reads the mailbox must get no token.
-            let is_mailed = tokens().any(|token| token.is_mailed_registration() && token.active_at(context.now_ms));
-            if is_mailed && !self.rests_on_password() {
-                return;
-            }
-            for factor in self.factors.iter_mut().filter(|factor| **factor != Factor::Password) {
-                *factor = Factor::Code(CodeKinds::REGISTRATION);
-            }
-        }
-        self.enrols = true;
-    }
-
-    /// Waives a kind of factor, if another factor remains or none has to.
-    fn waive(&mut self, kind: FactorKind, waiver: Waiver) {
-        let is_waived = |factor: &Factor| FactorKind::of(*factor) == kind;
-        let (left_out, kept): (PerFactor<Factor>, PerFactor<Factor>) =
-            self.factors.iter().copied().partition(is_waived);
-        if !kept.is_empty() || self.may_ask_nothing {
-            self.waived.extend(left_out.into_iter().map(|factor| (factor, waiver)));
-            self.factors = kept;
+    /// Offers a waiver for a kind of factor, if another factor remains or none has to.
+    fn offer_if_any_remains(&mut self, waiver: Waiver, kind: FactorKind) {
+        let applies = |factor: Factor| FactorKind::of(factor) == kind;
+        if self.may_ask_nothing || !self.factors().iter().copied().all(applies) {
+            self.demands.offer(waiver, applies);
         }
     }
 }

@@ -9,35 +9,36 @@ use crate::{
     values::ids::{DeviceId, UserId},
 };
 
-/// Why a factor of the application need not be proven.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr)]
+/// Why a factor of the application need not be proven. Plans list their waivers in this order, and the audit log
+/// records the first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, strum::IntoStaticStr, strum::EnumIter)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Waiver {
-    /// The client has checked the password.
-    #[n(0)]
-    CheckedByClient,
-    /// The user's address is in a network that the client trusts.
-    #[n(1)]
-    TrustedNetwork,
-    /// The user has no token yet, and the application lets such users through for a while.
-    #[n(2)]
-    Migration,
-    /// A trusted device replaces the codes: one was proven on it before.
-    #[n(3)]
-    Device,
-    /// A passkey replaces the password: it has verified its user itself.
-    #[n(10)]
-    Passkey,
     /// The factor was proven earlier in the same single sign-on session.
     #[n(11)]
     SingleSignOn,
+    /// A passkey replaces the password: it has verified its user itself.
+    #[n(10)]
+    Passkey,
+    /// The client has checked the password.
+    #[n(0)]
+    CheckedByClient,
+    /// The user has no token yet, and the application lets such users through for a while.
+    #[n(2)]
+    Migration,
+    /// The user's address is in a network that the client trusts.
+    #[n(1)]
+    TrustedNetwork,
     /// The user's certificate replaces the factor.
     #[n(12)]
     Certificate,
     /// The user has no token here yet, and an upstream checks the code.
     #[n(13)]
     Upstream,
+    /// A trusted device replaces the codes: one was proven on it before.
+    #[n(3)]
+    Device,
     /// The factor was proven in the TLS session that this login resumes.
     #[n(14)]
     Resumed,

@@ -40,7 +40,7 @@ impl State {
     ) -> bool {
         let plan = || self.plan_on_page(client, user, Some(source), location, now_ms);
         self.client_kind(client) == Some(ClientKind::LoginPage)
-            && plan().is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(Refused::is_final))
+            && plan().is_none_or(|plan| !plan.application().enabled || plan.refused().is_some_and(Refused::is_final))
     }
 
     /// What a trusted browser stands for. Earlier releases did not record the token. It is one of those that the user
@@ -109,14 +109,14 @@ impl State {
     ) -> Option<Proof> {
         let plan = self.plan_on_page(client, user, source, None, self.stamp.ms);
         let asks = |what: fn(&Plan) -> bool| plan.as_ref().is_some_and(what);
-        let takes_password_alone = asks(|plan| !plan.asks_for_code() && plan.refused.is_none());
+        let takes_password_alone = asks(|plan| !plan.asks_for_code() && plan.refused().is_none());
         if client == ClientId::CONSOLE && tokens.is_empty() && !takes_password_alone {
             return None;
         }
         Some(Proof {
             at_ms,
             has_password: tokens.is_empty() || asks(Plan::asks_for_password),
-            is_approved: asks(|plan| plan.application.approval.is_some()),
+            is_approved: asks(|plan| plan.application().approval.is_some()),
             ..self.proof_of_codes(tokens, device)
         })
     }

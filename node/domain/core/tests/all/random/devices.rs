@@ -25,7 +25,7 @@ impl Dice<'_> {
                 device: shown,
                 ..LoginContext::of_facts(client, user, name, &judged.facts, now_ms)
             };
-            plan(state, &question)?.device
+            plan(state, &question)?.device()
         };
         let device = match honest {
             true => shown.filter(|proof| counted() == Some(proof.device)),

@@ -182,5 +182,5 @@ impl Dice<'_> {
 /// The application that an honest node would choose.
 pub fn planned(state: &State, client: &Client, user: Option<&User>, facts: &LoginFacts, now_ms: u64) -> ApplicationId {
     let question = LoginContext::of_facts(client, user, user.map(|user| &user.name), facts, now_ms);
-    plan(state, &question).map_or(client.application, |plan| plan.application.id)
+    plan(state, &question).map_or(client.application, |plan| plan.application().id)
 }

@@ -116,7 +116,7 @@ impl World {
             network: None,
         };
         let plan = plan(&self.state, &question).unwrap();
-        for (rule, why) in &plan.passed {
+        for (rule, why) in plan.passed() {
             let name = self.state.rule(*rule).unwrap().name.clone();
             self.say(format_args!("not {name}: {}", mismatch(*why)));
         }
@@ -125,18 +125,18 @@ impl World {
             Factor::Code(_) if *factor == Factor::ANY_CODE => "code".to_owned(),
             Factor::Code(kinds) => kinds.iter().map(|kind| kind.into_str()).collect::<Vec<_>>().join("|"),
         };
-        let factors: Vec<String> = plan.factors.iter().map(factor).collect();
-        let rule = plan.rule.as_ref();
+        let factors: Vec<String> = plan.factors().iter().map(factor).collect();
+        let rule = plan.rule();
         let matched = rule.map_or("no rule".to_owned(), |rule| format!("rule {}", rule.name));
-        let application = &plan.application.name;
+        let application = &plan.application().name;
         self.say(format_args!("{matched}: {application} asks for {}", factors.join(", ")));
-        for (waived, why) in &plan.waived {
+        for (waived, why) in plan.waived() {
             self.say(format_args!("not asked for: {} ({})", factor(waived), why.into_str()));
         }
-        if plan.enrols {
+        if plan.enrols() {
             self.say("then a first token is given");
         }
-        if let Some(refused) = plan.refused {
+        if let Some(refused) = plan.refused() {
             self.say(format_args!("refused: {}", refused.reason()));
         }
     }

@@ -23,8 +23,8 @@ use crate::{
 pub(in crate::commands::command) fn hold(subject: &Subject<'_>, decided: Decided) -> Result<Decided, Refusal> {
     let is_accept = decided.outcome.verdict() == Some(Verdict::Accept);
     // A session is resumed only if its login was approved.
-    let is_held = is_accept && !subject.plan.is_resumed;
-    let Some(approval) = subject.plan.application.approval.as_ref().filter(|_| is_held) else {
+    let is_held = is_accept && !subject.plan.is_resumed();
+    let Some(approval) = subject.plan.application().approval.as_ref().filter(|_| is_held) else {
         return Ok(decided);
     };
     let (state, judged, mut events) = (subject.state, subject.judged, decided.events);

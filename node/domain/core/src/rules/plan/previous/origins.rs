@@ -1,0 +1,38 @@
+//! Where the origin of a credential matters: at the console and in a password reset (ADR 81).
+//!
+//! No other login gives a role. That includes portals, because a token that is enrolled there inherits its origin.
+
+use crate::{
+    plan::previous::{LoginContext, Plan, Refused},
+    stored::{
+        records::{ProvenCode, Token, User},
+        state::State,
+    },
+};
+
+impl Plan {
+    /// Whether a token with this origin counts here.
+    pub fn accepts_origin(&self, state: &State, token: &Token) -> bool {
+        !self.checks_origin_of(token)
+            || (state.user(token.user)).is_some_and(|user| token.origin().opens(user, state.policy()))
+    }
+
+    pub(crate) fn checks_origin_of(&self, token: &Token) -> bool {
+        self.kind.guards_staff() && token.issuer.is_some()
+    }
+
+    /// The same for a code. One whose token was not recorded is older than origins.
+    pub(super) fn accepts_origin_of_code(&self, state: &State, code: &ProvenCode) -> bool {
+        let token = code.token.and_then(|id| state.token(id));
+        token.is_none_or(|token| self.accepts_origin(state, token))
+    }
+
+    /// Runs last, because a risk policy can add the password.
+    pub(super) fn with_password_origin(mut self, state: &State, context: &LoginContext<'_>) -> Plan {
+        let is_unconfirmed = |user: &User| !user.password_origin().opens(user, state.policy());
+        if self.kind.guards_staff() && self.follows_password() && context.user.is_some_and(is_unconfirmed) {
+            self.refused.get_or_insert(Refused::UnconfirmedPassword);
+        }
+        self
+    }
+}
