@@ -33,40 +33,47 @@ mod testing;
 mod users;
 
 pub use self::sessions::reset;
-pub use administer::fields::{Draft, FieldErrors};
+pub use administer::keys;
+pub use administer::nodes;
 pub use administer::*;
 pub use audit::signals::describe_signal;
 pub use audit::statistics::{Dimension, LoginGroup, LoginQuery, StatisticsError, count_logins};
 pub use audit::{
     AuditCount, AuditError, AuditFilter, AuditGap, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader,
     CONFIGURATION, CurrentHead, FailureSpike, HIDDEN_ACTOR, INDEX_VERSION, INVITATION, LocalAuditStatus, LoginResult,
-    RiskClass, RiskCounts, SignedHead, VerifiedAudit, actor_id, actor_of, audited_user, class_of, index_keys,
+    SignedHead, VerifiedAudit, actor_id, actor_of, audited_user, class_of, index_keys,
 };
+pub use authenticate::entrances::agents;
+pub use authenticate::identity::realms::ProxyRoute;
 pub use authenticate::*;
 pub use clients::accounting::Accounting;
 pub use clients::client_secrets::{Candidate, ClientSecrets, Secrets};
+pub use clients::error::AdminError;
+pub use clients::fields::{Draft, FieldErrors};
 pub use clients::geography::{
     AddressFiles, AddressReport, AddressStore, CopyVersion, Coverage, GeoFile, Geography, SourceReport, Summary,
     parse_address_entry,
 };
+pub use clients::name_code::split_name_code;
 pub use clients::networks::{NetworkError, parse_networks};
 pub use clients::outer_identity::readable_identity;
-pub use clients::realms::ProxyRoute;
+pub use clients::places;
 pub use clients::received::received_text;
 pub use clients::tls_profiles::{ListDownloads, TlsProfiles, TlsStatus, refresh_revocation_lists, user_field};
-pub use clients::{agents, places};
+pub use cluster::aad::secret_aad;
 pub use cluster::commit_blocker::CommitBlocker;
 pub use cluster::drain::{Drain, DrainStage, LoginInProgress};
 pub use cluster::log_time::{TimeAhead, TimeKeeper, TimeRemedy};
-pub use cluster::{detours, expiry, isolation, jobs, keys, nodes, spares};
+pub use cluster::{detours, expiry, isolation, jobs, spares};
 pub use ports::blocking::run_blocking;
+pub use ports::hash_queue::{HashFigures, HashQueue, HashRefused};
 pub use ports::propose::propose_until_known;
+pub use ports::risk_class::{RiskClass, RiskCounts};
 pub use ports::*;
 pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifier};
 pub use sessions::*;
 pub use users::courier::turns::{NoTurn, Turn, Turns};
 pub use users::groups::read_group;
-pub use users::hash_queue::{HashFigures, HashQueue, HashRefused};
 pub use users::names::{user_named, user_named_at, with_default_domain};
 pub use users::outages::{Notice, WatchedDirectories};
 pub use users::phones::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};

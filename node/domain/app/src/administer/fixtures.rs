@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use quorate_core::{Actor, Directory, Role, User};
 
-use super::{AdminError, NewUser, SyncOrder};
+use super::{NewUser, SyncOrder};
+use crate::clients::error::AdminError;
 use crate::testing::{CONNECTION, ROOT, World, directory};
 
 /// A user with only a name.

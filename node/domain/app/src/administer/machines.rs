@@ -10,9 +10,10 @@ use quorate_message::msg;
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
-use super::{AdminError, Submitter, certificate_fingerprint};
-use crate::administer::fields::FieldErrors;
-use crate::clients::agents::TOKEN_PREFIX;
+use super::{Submitter, certificate_fingerprint};
+use crate::authenticate::agents::TOKEN_PREFIX;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::clients::secret_text::{self, SECRET_BYTES};
 use crate::limits;
 

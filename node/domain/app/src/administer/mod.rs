@@ -22,15 +22,15 @@ mod bulk;
 mod cluster;
 mod configured;
 mod directories;
-mod error;
-pub(crate) mod fields;
 #[cfg(test)]
 mod fixtures;
 mod helpdesk;
 mod imports;
+pub mod keys;
 mod listings;
 pub mod lists;
 mod machines;
+pub mod nodes;
 mod own_account;
 mod pending;
 mod readiness;
@@ -66,7 +66,6 @@ pub use self::configured::{
 pub use self::directories::{
     GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,
 };
-pub use self::error::AdminError;
 pub use self::helpdesk::{
     AskedCaller, Contacts, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, NewTrip,
     RecentLogins, RiskProfile, Situation, StoryError, search_key,

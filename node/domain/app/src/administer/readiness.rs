@@ -12,7 +12,8 @@ use quorate_core::{Actor, Client, ClientId, Permission, User, UserId};
 use tokio::time::Instant;
 
 use super::submitter::Searches;
-use super::{AdminError, PreviewedChange, Submitter};
+use super::{PreviewedChange, Submitter};
+use crate::clients::error::AdminError;
 use crate::limits;
 
 /// Questions about readiness, which change nothing.

@@ -6,9 +6,9 @@ use quorate_seal::{Aad, Field, KeyRing, PasswordVerifier};
 use zeroize::Zeroizing;
 
 use super::*;
-use crate::administer::fields::Draft;
 use crate::administer::fixtures::{invalid_fields, named};
 use crate::clients::client_secrets::ClientSecrets;
+use crate::clients::fields::Draft;
 use crate::testing::{Call, Fault, ROOT, World, client, secret};
 
 const ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
@@ -300,7 +300,8 @@ async fn a_join_token_admits_one_key_until_it_expires() {
 
     world.replica.run_releases(&[Some(quorate_core::Level::CURRENT)]);
     let status = crate::Replica::status(&*world.replica);
-    let resilience = crate::cluster::nodes::Resilience::new(&status, |_| crate::cluster::nodes::Condition::HEALTHY);
+    let resilience =
+        crate::administer::nodes::Resilience::new(&status, |_| crate::administer::nodes::Condition::HEALTHY);
     world.admin.cluster.remove_node(ROOT, node, &resilience).await.unwrap();
     assert!(world.admin.cluster.find_node("two").is_err());
     world.admin.cluster.remove_node(ROOT, node, &resilience).await.unwrap();

@@ -7,10 +7,10 @@ use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, State, UserId, UserName, Verdict};
 use quorate_credentials::fold_name;
 
-use super::RiskClass;
 use super::actor::actor_labels;
 use super::class::class_of;
 use super::keys::Key;
+use crate::ports::risk_class::RiskClass;
 use crate::users::names::fold_received_name;
 
 /// All criteria that are set must match. The default matches every record.

@@ -9,10 +9,10 @@ use quorate_core::isolation::IsolationId;
 use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 
-use super::RiskClass;
 use super::actor::actor_labels;
 use super::class::class_of;
 use super::filter::{isolation_of, method_of, name_of, reason_of, risk_of, subjects_of};
+use crate::ports::risk_class::RiskClass;
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
 pub const INDEX_VERSION: u32 = 6;

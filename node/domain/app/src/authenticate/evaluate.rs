@@ -18,9 +18,9 @@ use zeroize::Zeroizing;
 use super::{Answer, Authenticator, Decision, Login, Silence, machine_of};
 use crate::clients::received::as_received;
 use crate::limits;
+use crate::ports::hash_queue::HashRefused;
 use crate::ports::{DeadlineExceeded, ProposeError, Proposed, aad};
 use crate::sessions::WelcomeLink;
-use crate::users::hash_queue::HashRefused;
 use crate::users::phones::qr_link;
 
 /// For a user whose password and code were right. Anyone else learns only that the login has failed.

@@ -8,92 +8,32 @@
 //!   refusal, then evaluate the login again from the start.
 //! - *Unknown* means that an answer was lost: the same command is proposed again until its outcome is known.
 //! - Without a quorum, under overload, or after ten seconds there is no answer, and the NAS asks another node. Only a
-//!   login that waits for its user's phone takes longer, as long as the NAS waits ([`patience`]).
+//!   login that waits for its user's phone takes longer, as long as the NAS waits ([`factors::patience`]).
 //!
-//! A node with a wrong clock does not verify codes; [`forwarding`] sends such logins to another node.
+//! A node with a wrong clock does not verify codes; [`entrances::forwarding`] sends such logins to another node.
 //!
 //! An unknown user takes the same steps as a known one, with stand-ins that are sealed, opened and compared in the same
-//! way. With a default directory, local and directory names also take the same time; see [`equal_work`].
+//! way. With a default directory, local and directory names also take the same time; see [`timing::equal_work`].
 //!
 //! Caveat: rejects beyond a budget, and those of a flood of passwords for one name, are not committed one by one; see
 //! [`budget`].
 
-mod account;
-#[cfg(test)]
-mod account_tests;
-pub(crate) mod api_login;
-#[cfg(test)]
-mod api_login_tests;
-mod approval;
-mod average;
-mod backlog;
-mod budget;
 mod decision;
-mod delivery;
-#[cfg(test)]
-mod device_tests;
-mod devices;
-mod directory;
-#[cfg(test)]
-mod directory_tests;
-#[cfg(test)]
-mod domain_tests;
-#[cfg(test)]
-mod due_in_directory_tests;
-mod entry_name;
-mod equal_work;
-mod equipment;
-#[cfg(test)]
-mod equipment_tests;
+pub(crate) mod entrances;
 mod evaluate;
-mod foreign;
-#[cfg(test)]
-mod foreign_tests;
-mod forwarding;
-mod local_reject;
-mod lookup;
-#[cfg(test)]
-mod lookup_tests;
-mod memory;
-mod missed_deadline;
-mod name_code;
-mod named_user;
-#[cfg(test)]
-mod network_tests;
-mod outer_name;
-mod passkeys;
-mod patience;
-mod phone;
-mod previous_password;
-mod queueing;
+mod factors;
+pub(crate) mod identity;
+mod load;
+mod passwords;
 mod rating;
-#[cfg(test)]
-mod readiness_tests;
-mod reauthentication;
-mod reject_time;
-mod relayed;
-#[cfg(test)]
-mod rename_tests;
-mod renewal;
-#[cfg(test)]
-mod renewal_tests;
+mod records;
 mod reply;
 mod request;
 mod requested_strength;
-mod response;
-mod saved_codes;
-mod search_names;
-mod stand_in;
 mod state_text;
-mod step_ups;
-#[cfg(test)]
-mod super_admin_tests;
-#[cfg(test)]
-mod testing;
 #[cfg(test)]
 mod tests;
-mod unfinished;
-mod upstream;
+mod timing;
 
 use std::hash::RandomState;
 use std::net::IpAddr;
@@ -114,35 +54,39 @@ use quorate_seal::{KeyRing, StateBinding};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-pub(crate) use self::account::AccountStatus;
-use self::account::LastReads;
-pub use self::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
-use self::average::Average;
-pub use self::backlog::Backlog;
-pub(crate) use self::budget::Budgets;
 pub use self::decision::{Answer, Decision, Silence};
-pub(crate) use self::devices::device_claim;
-pub use self::devices::{TrustError, TrustRequest, TrustedDevice};
-use self::directory::{AcceptedPassword, EarlierVerdict};
-pub use self::entry_name::name_of_entry;
-use self::equal_work::PasswordChecks;
+pub use self::entrances::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
+use self::entrances::forwarding::{self, OutsideChecks};
+pub use self::entrances::reauthentication::{Resumable, TlsSession};
 use self::evaluate::Interrupted;
-use self::foreign::ForeignPassword;
-use self::forwarding::OutsideChecks;
-use self::local_reject::LocalRejects;
-use self::memory::Remembered;
-pub use self::name_code::split_name_code;
-pub use self::passkeys::PasskeyProof;
-pub use self::patience::WaitingNas;
-pub use self::reauthentication::{Resumable, TlsSession};
-use self::reject_time::RejectTimes;
-use self::relayed::RelayedLogins;
+pub(crate) use self::factors::devices::device_claim;
+pub use self::factors::devices::{TrustError, TrustRequest, TrustedDevice};
+pub use self::factors::passkeys::PasskeyProof;
+pub use self::factors::patience::WaitingNas;
+use self::factors::{devices, phone};
+pub(crate) use self::identity::account::AccountStatus;
+use self::identity::account::LastReads;
+pub use self::identity::entry_name::name_of_entry;
+pub(crate) use self::identity::realms::has_conflicting_uses;
+use self::load::backlog;
+pub use self::load::backlog::Backlog;
+use self::load::local_reject::LocalRejects;
+use self::passwords::directory::{AcceptedPassword, EarlierVerdict};
+use self::passwords::foreign::ForeignPassword;
+use self::passwords::memory::Remembered;
+use self::passwords::upstream;
+use self::records::relayed::RelayedLogins;
+use self::records::step_ups;
+pub use self::records::unfinished::Observations;
+use self::records::unfinished::UnfinishedLogins;
 use self::reply::Asked;
 pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
 pub use self::requested_strength::RequestedStrength;
-use self::stand_in::StandIn;
-pub use self::unfinished::Observations;
-use self::unfinished::UnfinishedLogins;
+use self::timing::average::Average;
+use self::timing::equal_work::PasswordChecks;
+use self::timing::reject_time::RejectTimes;
+use self::timing::stand_in::StandIn;
+use crate::clients::name_code::split_name_code;
 use crate::clients::received::Typed;
 use crate::limits;
 use crate::ports::{Deps, Upstreams};
@@ -262,7 +206,7 @@ impl Authenticator {
     /// Why it does: it has no key at all, or has missed a rotation.
     #[must_use]
     pub fn why_sealed(&self) -> quorate_message::Message {
-        crate::cluster::keys::why_sealed(&self.deps)
+        crate::ports::why_sealed(&self.deps)
     }
 
     /// Sets `evaluated_as` to the name that the login is evaluated under. `checked` has the outside checks that another

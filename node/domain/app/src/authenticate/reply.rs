@@ -16,7 +16,7 @@ use quorate_message::utc;
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 use crate::ports::DeadlineExceeded;
 
 /// What rules look at, kept while the login is evaluated.

@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::RequestedStrength;
-use super::patience::WaitingNas;
+use super::factors::patience::WaitingNas;
 
 /// An Access-Request whose Message-Authenticator and secret were correct.
 pub struct AccessRequest {

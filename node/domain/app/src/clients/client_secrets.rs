@@ -13,7 +13,7 @@ use quorate_core::{Client, ClientId, Revision, State};
 use quorate_seal::{KeyRing, SealError};
 use zeroize::Zeroizing;
 
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 use crate::limits;
 
 /// The opened shared secrets of one client: one, or two during a rotation.

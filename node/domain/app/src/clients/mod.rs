@@ -5,13 +5,15 @@
 //! `authenticate`, and clients are configured in `administer`.
 
 pub(crate) mod accounting;
-pub mod agents;
+pub(crate) mod budget;
 pub(crate) mod client_secrets;
+pub(crate) mod error;
+pub(crate) mod fields;
 pub(crate) mod geography;
+pub(crate) mod name_code;
 pub(crate) mod networks;
 pub(crate) mod outer_identity;
 pub mod places;
-pub(crate) mod realms;
 pub(crate) mod received;
 pub(crate) mod secret_text;
 pub(crate) mod tls_profiles;

@@ -18,7 +18,7 @@ use super::authorize::bound;
 use super::second_factor::SignedRequest;
 use super::sign_in::{Login, Reply};
 use super::{Exchange, IdentityProvider, Onward, Rejection, SignInRequest, Started, code_aad, form, limits};
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 
 #[derive(Encode, Decode)]
 pub(super) struct DuoRequest {

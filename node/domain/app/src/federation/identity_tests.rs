@@ -8,7 +8,8 @@ use quorate_core::{
 
 use super::identities::Identities;
 use super::*;
-use crate::administer::{AdminError, Material, SyncOrder, TokenSpec, UserChange};
+use crate::administer::{Material, SyncOrder, TokenSpec, UserChange};
+use crate::clients::error::AdminError;
 use crate::ports::{Contact, Person};
 use crate::testing::{CONNECTION, HOME, ROOT, World, directory, new_user, secret};
 
@@ -26,7 +27,7 @@ struct NoPeers;
 impl PeerHttp for NoPeers {
     async fn send(
         &self,
-        _: crate::cluster::nodes::ServiceKind,
+        _: crate::administer::nodes::ServiceKind,
         _: &Federation,
         url: &str,
         _: Option<String>,

@@ -15,8 +15,8 @@ use tokio::time::Instant;
 use super::metadata::Failures;
 use super::{IdentityProvider, Rejection, detail, form, limits};
 use crate::CommitBlocker;
+use crate::administer::nodes::ServiceKind;
 use crate::cluster::jobs::{self, Job};
-use crate::cluster::nodes::ServiceKind;
 
 impl IdentityProvider {
     /// Never returns.

@@ -17,7 +17,7 @@ use tokio::time::timeout;
 
 use super::client_auth::unverified;
 use super::{IdentityProvider, Rejection, limits};
-use crate::cluster::nodes::ServiceKind;
+use crate::administer::nodes::ServiceKind;
 
 /// Each has the revision of its client, whose URL may change.
 #[derive(Default)]

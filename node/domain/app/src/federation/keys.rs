@@ -18,7 +18,7 @@ use tokio::time::Instant;
 
 use super::{IdentityProvider, Rejection, limits};
 use crate::Edit;
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 
 pub(super) struct OwnKeys {
     /// Reading an RSA key takes about as long as signing with it.

@@ -11,7 +11,7 @@ use quorate_saml::{RequestedAttribute, SpMetadata};
 use strum::IntoEnumIterator;
 
 use super::{IdentityProvider, Rejection, detail, entity_id};
-use crate::cluster::nodes::ServiceKind;
+use crate::administer::nodes::ServiceKind;
 
 /// Why the last refresh of each client has failed, with the client's revision at that time.
 pub(super) type Failures = BTreeMap<ClientId, (Revision, Message)>;

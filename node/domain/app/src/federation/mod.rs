@@ -68,7 +68,7 @@ pub use self::saml::entity_id;
 pub use self::sign_in::{Denial, SignInRequest, Started};
 pub use self::templates::SamlTemplate;
 use crate::Sessions;
-use crate::cluster::nodes::ServiceKind;
+use crate::administer::nodes::ServiceKind;
 use crate::ports::{Deps, aad};
 
 /// Sends requests to the HTTPS URLs of clients.

@@ -11,14 +11,15 @@ use quorate_seal::{Aad, Field, KeyRing, SealError};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
+use super::hash_queue::{HashQueue, HashRefused};
 use super::{
     Clock, DeadlineExceeded, Directories, Entropy, Notifier, ProposeError, Proposed, Replica, random, random_id,
 };
 use crate::clients::geography::Geography;
 use crate::limits;
 use crate::ports::propose::propose_until_known;
-use crate::users::hash_queue::{HashQueue, HashRefused};
 use crate::users::passwords::nt_hash_to_keep;
+use quorate_message::{Message, msg};
 
 /// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
 #[derive(Clone)]
@@ -126,4 +127,12 @@ impl Deps {
 /// Binds a sealed value to one field of one record. The record is 0 for values that belong to none.
 pub(crate) const fn aad(field: Field, record: u64) -> Aad {
     Aad { field, record }
+}
+
+/// Why a full node cannot use the current key.
+pub(crate) fn why_sealed(deps: &Deps) -> Message {
+    match deps.keys.ids().next() {
+        None => msg::this_node_is_sealed(),
+        Some(_) => msg::this_node_lacks_key(deps.state().cluster().map_or(0, |cluster| cluster.current_key())),
+    }
 }

@@ -9,10 +9,12 @@ mod blocked;
 pub(crate) mod blocking;
 mod deps;
 mod directory;
+pub(crate) mod hash_queue;
 mod health;
 mod links;
 mod notifier;
 pub(crate) mod propose;
+pub(crate) mod risk_class;
 mod statistics;
 mod status;
 mod upstream;
@@ -29,7 +31,7 @@ use zeroize::Zeroizing;
 pub use audit::{ArchiveStatus, AuditArchive, HeadSigner, Order};
 pub use blocked::Blocked;
 pub use deps::Deps;
-pub(crate) use deps::aad;
+pub(crate) use deps::{aad, why_sealed};
 pub use directory::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
     FoundGroups, GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,

@@ -7,7 +7,8 @@ use std::ops::Range;
 use quorate_core::audit::Object;
 use quorate_core::{ClientId, CodeKind, Method, TokenId, UserId};
 
-use crate::audit::{LoginResult, RiskCounts};
+use super::risk_class::RiskCounts;
+use crate::audit::LoginResult;
 
 /// Counts of logins by hour, and when tokens and clients were last used. All calls read from disk and may block.
 pub trait LoginStatistics: Send + Sync + 'static {

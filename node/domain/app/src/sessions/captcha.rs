@@ -14,7 +14,7 @@ use quorate_seal::Field;
 use ring::pbkdf2;
 
 use super::{SessionRefused, Sessions};
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 use crate::limits;
 use crate::ports::aad;
 

@@ -25,8 +25,8 @@ pub(crate) use self::replica::{Call, Fault, TestReplica};
 use crate::administer::{Administrator, Credentials, FoundingNode, Material, NewUser, TokenSpec, found_cluster};
 use crate::audit::AuditReader;
 use crate::authenticate::{AccessRequest, Authenticator};
+use crate::ports::hash_queue::HashQueue;
 use crate::ports::{Clock, Deps, Directories, Entropy};
-use crate::users::hash_queue::HashQueue;
 
 /// A founded cluster with everything that the use cases need.
 pub(crate) struct World {

@@ -2,7 +2,7 @@
 //!
 //! Active Directory accepts the previous password for another hour. For such a directory, a verifier of the new
 //! password is committed to the log before the change is reported as made, and every node then refuses the previous one
-//! (`authenticate/previous_password.rs`).
+//! (`authenticate/passwords/previous_password.rs`).
 //!
 //! The time of the change is committed too, so that the next read of the user does not take it for another change.
 //!

@@ -10,7 +10,6 @@ pub(crate) mod directory_passwords;
 mod directory_route;
 pub(crate) mod directory_user;
 pub(crate) mod groups;
-pub(crate) mod hash_queue;
 pub(crate) mod mailbox;
 pub(crate) mod names;
 pub(crate) mod outages;

@@ -9,8 +9,8 @@ use quorate_core::{
 use quorate_message::msg;
 
 use super::Access;
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 
 /// Changes to a user's access; `None` leaves a setting unchanged.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -20,10 +20,10 @@ use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::Analysis;
-use crate::administer::AdminError;
 use crate::administer::configured::find;
-use crate::administer::fields::{Draft, FieldErrors};
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader};
+use crate::clients::error::AdminError;
+use crate::clients::fields::{Draft, FieldErrors};
 use crate::limits;
 use crate::ports::Order;
 use crate::users::names::fold_received_name;

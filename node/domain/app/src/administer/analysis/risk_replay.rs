@@ -6,9 +6,9 @@ use quorate_core::{RiskPolicyId, RiskPolicySettings};
 use tokio::time::Instant;
 
 use super::{Analysis, WhatIfError};
-use crate::administer::AdminError;
-use crate::administer::fields::Draft;
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader, LoginResult};
+use crate::clients::error::AdminError;
+use crate::clients::fields::Draft;
 use crate::limits;
 use crate::ports::Order;
 

@@ -17,7 +17,7 @@ use zeroize::Zeroizing;
 
 use super::ClusterOperations;
 use super::nodes::ca_key_aad;
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::Member;
 

@@ -13,10 +13,10 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::ClusterOperations;
-use crate::administer::AdminError;
-use crate::administer::error::unexpected;
-use crate::administer::fields::FieldErrors;
-use crate::cluster::nodes::{NodeAction, Resilience, Shortfall};
+use crate::administer::nodes::{NodeAction, Resilience, Shortfall};
+use crate::clients::error::AdminError;
+use crate::clients::error::unexpected;
+use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::ports::{Entropy, random};
 
@@ -204,7 +204,7 @@ impl ClusterOperations {
     }
 
     /// Removes a node permanently, unless that would stop logins; see
-    /// [`crate::cluster::nodes::Nodes::confirmed_resilience`]. Returns when a membership without the node is committed.
+    /// [`crate::administer::nodes::Nodes::confirmed_resilience`]. Returns when a membership without the node is committed.
     /// The removal is recorded first, so that the leader completes it if this call is interrupted.
     ///
     /// # Errors

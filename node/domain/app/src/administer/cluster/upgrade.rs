@@ -13,7 +13,7 @@ use quorate_message::Message;
 use tokio::time::Instant;
 
 use super::ClusterOperations;
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 use crate::cluster::jobs;
 use crate::limits;
 use crate::ports::{ClusterStatus, MemberKind, Proposed, Replica};

@@ -9,7 +9,7 @@ use quorate_core::{
 use quorate_message::{Message, msg};
 
 use super::ConfiguredObjects;
-use crate::clients::realms::has_conflicting_uses;
+use crate::authenticate::has_conflicting_uses;
 use crate::limits;
 
 impl ConfiguredObjects {

@@ -8,8 +8,8 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::administer::AdminError;
-use crate::administer::fields::{Draft, FieldErrors};
+use crate::clients::error::AdminError;
+use crate::clients::fields::{Draft, FieldErrors};
 use crate::limits;
 
 /// How a new client authenticates its requests.

@@ -10,7 +10,7 @@ use quorate_core::{Actor, Configured, DirectoryId, Level, Role};
 use quorate_message::{FieldError, msg};
 
 use super::{ConfiguredObjects, Edit};
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 
 /// The settings that decide who receives a secret: addresses, TLS modes, trusted CAs and proxies.
 pub struct Destination(Vec<(String, String)>);

@@ -11,8 +11,8 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 
 impl ConfiguredObjects {
     /// Has the adapter check the connection settings of a directory, and seals them.

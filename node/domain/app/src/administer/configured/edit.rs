@@ -6,7 +6,7 @@ use quorate_core::{Actor, Change, Command, Configured, Record, Revision, State};
 use quorate_message::FieldError;
 use zeroize::Zeroizing;
 
-use crate::administer::fields::Draft;
+use crate::clients::fields::Draft;
 
 /// A configured object as the state holds it.
 pub type Stored<Id> = Arc<Record<Id, <Id as Configured>::Settings>>;

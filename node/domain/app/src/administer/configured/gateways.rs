@@ -10,8 +10,8 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::administer::AdminError;
-use crate::administer::fields::Draft;
+use crate::clients::error::AdminError;
+use crate::clients::fields::Draft;
 use crate::limits;
 use crate::ports::{ExaminedStep, GatewayRequest, GatewayStanding, ReadGateway, ShownGateway};
 use crate::users::address;

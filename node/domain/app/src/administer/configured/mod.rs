@@ -45,9 +45,10 @@ pub use self::tls_peers::LARGE_LISTS;
 pub use self::tls_profiles::TlsFiles;
 pub use self::upstreams::upstream_secret;
 use super::submitter::can_weaken;
-use super::{AdminError, ChangeOptions, LockoutPolicy, Submitter};
-use crate::administer::fields::Draft;
-use crate::cluster::keys::secret_aad;
+use super::{ChangeOptions, LockoutPolicy, Submitter};
+use crate::clients::error::AdminError;
+use crate::clients::fields::Draft;
+use crate::cluster::aad::secret_aad;
 use crate::ports::{Deps, Directories, Notifier};
 
 /// Applications, clients, rules, directories, message gateways, portals and their profiles.

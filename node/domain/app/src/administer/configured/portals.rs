@@ -9,7 +9,7 @@ use quorate_core::{
 use quorate_message::msg;
 
 use super::{ConfiguredObjects, Edit};
-use crate::administer::fields::Draft;
+use crate::clients::fields::Draft;
 
 impl ConfiguredObjects {
     /// Checks the address of a portal, and sets its registration application if one is given. A new portal without one

@@ -8,7 +8,7 @@ use quorate_message::msg;
 
 use super::portals::free_name;
 use super::{ConfiguredObjects, Edit};
-use crate::administer::fields::Draft;
+use crate::clients::fields::Draft;
 use crate::ports::WrittenText;
 
 /// The client and the application that prove the factors of resets.

@@ -6,7 +6,7 @@ use quorate_seal::{KeyRing, SealError};
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 use crate::limits;
 
 impl ConfiguredObjects {

@@ -20,8 +20,9 @@ use tokio::sync::Semaphore;
 pub use self::groups::{GroupProblem, GroupSearch};
 pub use self::relink::{Relink, RelinkPlan, RelinkSelection};
 pub use self::sync::{SyncOrder, SyncReport};
+use super::Submitter;
 use super::configured::read;
-use super::{AdminError, Submitter};
+use crate::clients::error::AdminError;
 use crate::ports::{Deps, Directories, DirectoryStatus};
 
 /// Tests and synchronisation of directories.

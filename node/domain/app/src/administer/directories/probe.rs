@@ -7,7 +7,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
 use super::UserDirectories;
-use crate::cluster::nodes::Health;
+use crate::administer::nodes::Health;
 use crate::limits;
 use crate::ports::{Directories, DirectoryRefused};
 

@@ -13,7 +13,7 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::Helpdesk;
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 use crate::limits;
 
 /// A code that was sent to a caller, or a question to the caller's phone.

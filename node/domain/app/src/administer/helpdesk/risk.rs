@@ -8,8 +8,8 @@ use quorate_message::{FieldError, countries, msg};
 use strum::IntoEnumIterator;
 
 use super::Helpdesk;
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 
 /// The part of a user's history that still counts.
 #[derive(Debug, Clone)]

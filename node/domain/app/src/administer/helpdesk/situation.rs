@@ -11,7 +11,7 @@ use super::resets::RecentResets;
 use super::{Helpdesk, LoginStory, StoryError};
 use crate::AdminError;
 use crate::administer::directories::probe::probe;
-use crate::cluster::nodes::{Health, Nodes};
+use crate::administer::nodes::{Health, Nodes};
 
 /// Why a user can or cannot log in now.
 #[derive(Debug, Clone)]

@@ -176,7 +176,7 @@ async fn a_filtered_helpdesk_reads_only_the_filtered_audit() {
 
     let (whole, nodes) = (
         &desk.world.admin,
-        crate::cluster::nodes::tests::nodes(&desk.world, None),
+        crate::administer::nodes::tests::nodes(&desk.world, None),
     );
     let state = whole.state();
     let users: [&quorate_core::User; 1] = [state.user(alice).unwrap()];

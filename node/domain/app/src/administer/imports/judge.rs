@@ -15,9 +15,10 @@ use quorate_seal::Field;
 use tokio::time::Instant;
 
 use super::{ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict};
-use crate::administer::fields::FieldErrors;
 use crate::administer::users::local_attributes::{check_own_groups, check_own_language, check_scope};
-use crate::administer::{AdminError, Material, TokenSpec};
+use crate::administer::{Material, TokenSpec};
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::users::address;
 use crate::users::passwords::nt_hash_to_keep;
 

@@ -29,10 +29,11 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use self::judge::CheckedRows;
-use super::{AdminError, Submitter, TokenSpec, Tokens, Users};
+use super::{Submitter, TokenSpec, Tokens, Users};
+use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::Deps;
-use crate::users::hash_queue::HashQueue;
+use crate::ports::hash_queue::HashQueue;
 
 /// One row of an import.
 pub enum ImportRow {

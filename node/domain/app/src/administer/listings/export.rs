@@ -14,7 +14,7 @@ use quorate_seal::{Field, PasswordVerifier};
 use zeroize::Zeroizing;
 
 use super::Listings;
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 use crate::limits;
 
 /// An exported user.

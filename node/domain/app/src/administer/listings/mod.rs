@@ -8,12 +8,13 @@ use quorate_core::change::SetView;
 use quorate_core::{Actor, Change, Permission, State, Token, TokenId, User};
 
 pub use self::export::{TokenExportPage, TokenExportRow, UserExportRow};
-use super::{AdminError, Submitter};
-use crate::administer::fields::FieldErrors;
+use super::Submitter;
 use crate::administer::lists::{
     GroupFilter, Listed, ListedGroup, ListedToken, ListedUser, TokenFilter, TokenOrder, UserFilter, UserOrder, Window,
     has_short_key,
 };
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::ports::LoginStatistics;
 
 /// Lists and exports of users and tokens.

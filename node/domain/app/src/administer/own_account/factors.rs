@@ -10,10 +10,11 @@ use zeroize::Zeroizing;
 
 use super::OwnAccount;
 use crate::Session;
-use crate::administer::fields::FieldErrors;
 use crate::administer::tokens::lifecycle::off_by_s;
 use crate::administer::tokens::spec::phone_uri;
-use crate::administer::{AdminError, Enrolment, Material, TokenSpec};
+use crate::administer::{Enrolment, Material, TokenSpec};
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::users::address::is_plain_email;
 
 /// What became of the first code of a factor.

@@ -10,7 +10,8 @@ use quorate_core::{Actor, Command, NodeId, Outcome, Pending, PendingId};
 use quorate_message::Message;
 use tokio::time::Instant;
 
-use super::{AdminError, Submitter};
+use super::Submitter;
+use crate::clients::error::AdminError;
 use crate::cluster::jobs;
 use crate::limits;
 use crate::ports::{Clock, Proposed, Replica};

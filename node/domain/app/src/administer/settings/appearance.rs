@@ -5,8 +5,8 @@ use quorate_core::{Actor, Appearance, Change};
 use quorate_message::msg;
 
 use super::GlobalSettings;
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::limits;
 
 impl GlobalSettings {

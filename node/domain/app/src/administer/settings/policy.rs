@@ -4,8 +4,8 @@ use quorate_core::change::SetPolicy;
 use quorate_core::{Actor, Change, Policy, Revision};
 
 use super::GlobalSettings;
-use crate::administer::AdminError;
-use crate::administer::fields::Draft;
+use crate::clients::error::AdminError;
+use crate::clients::fields::Draft;
 
 impl GlobalSettings {
     /// Replaces the whole policy, except the rules for roles.

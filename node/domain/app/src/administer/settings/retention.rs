@@ -5,8 +5,8 @@ use quorate_core::{Actor, Change, Retention, Revision, limits as core_limits};
 use quorate_message::msg;
 
 use super::GlobalSettings;
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 
 impl GlobalSettings {
     /// Replaces the retention rule. `None` means no limit.

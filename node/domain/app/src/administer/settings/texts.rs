@@ -11,8 +11,8 @@ use quorate_core::{
 use quorate_message::{FieldError, Message, msg};
 
 use super::GlobalSettings;
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::ports::{CustomTemplates, Preview, WrittenText};
 
 /// A text that is in use.

@@ -11,8 +11,9 @@ use quorate_core::configuration::{self, Item};
 use quorate_core::{Actor, Change, Command, Fingerprint, PendingId, State};
 
 use self::replica::{Staged, StagingReplica};
-use super::{AdminError, Administrator, Submitter};
-use crate::cluster::keys::aad_of;
+use super::{Administrator, Submitter};
+use crate::clients::error::AdminError;
+use crate::cluster::aad::aad_of;
 use crate::limits;
 use crate::ports::{Deps, Replica};
 

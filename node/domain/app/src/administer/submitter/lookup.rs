@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_core::{Actor, Permission, Token, User, UserId};
 
 use super::Submitter;
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 
 impl Submitter {
     /// Checks whether the actor currently has a permission. The log checks again; this check avoids wasted work and

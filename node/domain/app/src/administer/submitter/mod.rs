@@ -20,7 +20,7 @@ pub use self::lockouts::{LockoutPolicy, watch_lockouts};
 pub use self::referrers::Referrers;
 pub(super) use self::weakening::{Searches, can_weaken};
 pub use self::weakening::{is_weakening_watched, watch_weakening};
-use super::AdminError;
+use crate::clients::error::AdminError;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Person, Replica, random, random_id};
 use crate::users::binding::NameBinder;
 use crate::users::courier::Courier;

@@ -6,7 +6,8 @@ use quorate_core::{Channel, DirectoryId, Policy, TokenKind, User};
 use quorate_message::msg;
 
 use crate::administer::fixtures::{create_office, synchronised_alice};
-use crate::administer::{AdminError, InvitationRound, Material, RowOutcome, TokenSpec};
+use crate::administer::{InvitationRound, Material, RowOutcome, TokenSpec};
+use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::{Clock, Message, Person, SendReason};
 use crate::testing::{ROOT, World, new_user, secret};

@@ -16,8 +16,9 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
-use crate::administer::fields::FieldErrors;
-use crate::administer::{AdminError, Enrolment, TokenSpec};
+use crate::administer::{Enrolment, TokenSpec};
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::limits;
 
 impl Tokens {

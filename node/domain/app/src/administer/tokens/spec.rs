@@ -11,7 +11,7 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
-use crate::administer::fields::FieldErrors;
+use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::users::address;
 

@@ -18,8 +18,9 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use super::local_attributes::{LocalAttributes, check_own_groups, check_scope};
-use crate::administer::fields::FieldErrors;
-use crate::administer::{AccessChange, AdminError, Enrolment, Material, TokenSpec};
+use crate::administer::{AccessChange, Enrolment, Material, TokenSpec};
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::ports::Contact;
 use crate::users::address;

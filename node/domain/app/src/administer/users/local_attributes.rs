@@ -6,7 +6,7 @@ use quorate_core::federation::UserAttributes;
 use quorate_core::{Group, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits, plan};
 use quorate_message::msg;
 
-use crate::administer::fields::FieldErrors;
+use crate::clients::fields::FieldErrors;
 use crate::users::groups::read_group;
 
 /// The attributes that a change sets; `None` leaves one as it is.

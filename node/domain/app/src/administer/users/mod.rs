@@ -20,9 +20,9 @@ pub use self::accounts::{NewUser, UserChange};
 pub use self::own_password::OwnPasswordChange;
 pub use self::radius_sessions::RadiusSessionFilter;
 use super::{ChangeOptions, Submitter, Tokens};
+use crate::ports::hash_queue::HashQueue;
 use crate::ports::{Deps, Directories};
 use crate::users::directory_passwords::DirectoryPasswords;
-use crate::users::hash_queue::HashQueue;
 
 /// Users with their passwords, PINs and trusted browsers.
 #[derive(Clone)]

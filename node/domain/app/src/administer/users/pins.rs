@@ -10,7 +10,7 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Users;
-use crate::administer::AdminError;
+use crate::clients::error::AdminError;
 
 impl Users {
     /// Sets or removes a user's PIN. Challenges whose code was proven with the old PIN end.

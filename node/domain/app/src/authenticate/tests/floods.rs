@@ -4,8 +4,8 @@ use futures_util::FutureExt;
 use quorate_core::{LdapOptions, NetworkLogin, RadiusMethod, RadiusOptions};
 
 use super::*;
+use crate::ports::hash_queue::HashQueue;
 use crate::testing;
-use crate::users::hash_queue::HashQueue;
 
 #[tokio::test]
 async fn a_saved_code_counts_once_and_cannot_be_used_to_guess() {

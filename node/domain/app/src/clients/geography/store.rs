@@ -17,7 +17,7 @@ use tokio::time::{Instant, timeout};
 
 use super::copy::{LocalCopy, digest_of, origin_of};
 use super::{AddressReport, CopyVersion, Geography, SourceReport};
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 use crate::limits;
 use crate::ports::Deps;
 

@@ -21,8 +21,8 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, timeout_at};
 
 use super::{deltas, newest_lists};
+use crate::administer::nodes::ServiceKind;
 use crate::cluster::jobs;
-use crate::cluster::nodes::ServiceKind;
 use crate::{Replica, Role, limits, propose_until_known, run_blocking};
 
 /// Port for the URLs of revocation lists.

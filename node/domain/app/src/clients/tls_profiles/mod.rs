@@ -22,7 +22,7 @@ pub(crate) use self::downloads::{Download, block_commands};
 pub use self::downloads::{ListDownloads, refresh_revocation_lists};
 pub use self::status::TlsStatus;
 pub(crate) use self::status::newest_lists;
-use crate::cluster::keys::secret_aad;
+use crate::cluster::aad::secret_aad;
 
 /// The TLS profiles that this node has used.
 pub struct TlsProfiles {

@@ -8,7 +8,7 @@ use quorate_core::{Client, ClientSettings, Factor, Level, Reason, UserId};
 use tokio::task::JoinHandle;
 
 use super::*;
-use crate::cluster::nodes::{NodeReport, Survey};
+use crate::administer::nodes::{NodeReport, Survey};
 use crate::testing::{Fault, HOME, PASSCODE_ONLY, PASSWORD, ROOT, SEED, World, client, user_with_password};
 use crate::{Authenticator, Decision, Deps, LoginPageRequest, Recipient, SessionRefused, Sessions, SignIn, SignInStep};
 
@@ -486,7 +486,7 @@ async fn only_a_user_who_knows_the_password_learns_why_a_code_cannot_work() {
 async fn a_node_with_an_allowance_may_hold_a_journal_unless_it_serves_and_renews() {
     let branch = Branch::new().await;
     branch.world.replica.run_releases(&[Some(Level::CURRENT)]);
-    let nodes = crate::cluster::nodes::tests::nodes(&branch.world, None);
+    let nodes = crate::administer::nodes::tests::nodes(&branch.world, None);
     let mut survey = nodes.survey(ROOT).await.unwrap();
     tokio::time::pause();
     branch.wait(2).await;

@@ -22,7 +22,7 @@ use tokio::task::{Id, JoinSet};
 use tokio::time::{Instant, sleep};
 
 pub use self::kinds::Job;
-use crate::cluster::nodes::{JobReport, JobState, ServiceKind};
+use crate::administer::nodes::{JobReport, JobState, ServiceKind};
 
 static WATCHED: Mutex<Vec<Arc<Mutex<Progress>>>> = Mutex::new(Vec::new());
 

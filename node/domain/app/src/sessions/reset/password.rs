@@ -16,9 +16,9 @@ use zeroize::Zeroizing;
 
 use super::{Progress, SessionRefused, Sessions, Ticket};
 use crate::limits;
+use crate::ports::hash_queue::HashRefused;
 use crate::ports::{ChosenBy, DirectoryRefused, NotChanged};
 use crate::users::directory_passwords::DirectoryPasswords;
-use crate::users::hash_queue::HashRefused;
 use crate::users::passwords::{History, sentences, verifier_aad};
 
 /// Why a password was not taken. Unless the reset has ended, the user can try again.

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::ports::aad;
-use crate::users::hash_queue::{HashQueue, HashRefused};
+use crate::ports::hash_queue::{HashQueue, HashRefused};
 
 /// The opened verifiers of a user's last passwords.
 pub(crate) struct History {

@@ -7,7 +7,7 @@ use quorate_message::Message;
 use zeroize::Zeroizing;
 
 pub(crate) use self::history::{History, verifier_aad};
-use crate::administer::fields::FieldErrors;
+use crate::clients::fields::FieldErrors;
 
 /// Adds all broken rules to the errors of a request.
 pub(crate) fn add_broken(errors: &mut FieldErrors, field: &str, broken: &[BrokenRule]) {

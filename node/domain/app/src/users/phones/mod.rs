@@ -30,7 +30,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 use zeroize::Zeroizing;
 
 pub(crate) use self::{scan::qr_link, wake::wake};
-use crate::authenticate::Budgets;
+use crate::clients::budget::Budgets;
 use crate::limits;
 use crate::ports::{Deps, ProposeError, aad};
 use crate::users::courier::Courier;

@@ -12,8 +12,8 @@ use quorate_seal::Field;
 use quorate_tls_profile::{Chain, Unusable, read_key};
 
 use super::{GlobalSettings, key_id};
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 
 impl GlobalSettings {
     /// Replaces the HTTPS settings. `secret` is the private key in PEM, or the key of the external account for ACME.

@@ -13,8 +13,8 @@ use quorate_seal::Field;
 use quorate_tls_profile::read_authorities;
 
 use super::GlobalSettings;
-use crate::administer::AdminError;
-use crate::administer::fields::FieldErrors;
+use crate::clients::error::AdminError;
+use crate::clients::fields::FieldErrors;
 use crate::limits;
 
 impl GlobalSettings {
