@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::Result;
 use argon2::{Algorithm, Argon2, Params, Version};
 use data_encoding::BASE64_MIME;
-use quorate_app::keys::secret_aad;
+use quorate_app::secret_aad;
 use quorate_app::{
     Credentials, Entropy, FoundingNode, JoinAs, Material, NewUser, Replica, TokenSpec, found_cluster,
     propose_until_known,

@@ -2,6 +2,6 @@
 
 mod architecture;
 mod cargo;
-mod core_layers;
 mod dependencies;
+mod layers;
 mod three_nodes;

@@ -108,9 +108,13 @@ impl Replayer<'_> {
         let mut context = LoginContext::of_facts(client, Some(user), Some(&user.name), &login.facts, self.now_ms);
         context.rating = None;
         let usual = plan(state, &context)?;
-        let switches = usual.application.risk.as_ref().filter(|it| it.policy == self.policy)?;
+        let switches = usual
+            .application()
+            .risk
+            .as_ref()
+            .filter(|it| it.policy == self.policy)?;
         context.rating = Some(rating);
-        let loses_waiver = rating.level != RiskLevel::Safe && usual.refused.is_none() && had_waiver(login, switches);
+        let loses_waiver = rating.level != RiskLevel::Safe && usual.refused().is_none() && had_waiver(login, switches);
         Some(match risk_action(state, &context, &self.draft)? {
             RiskAction::Unchanged if loses_waiver => RiskAction::SteppedUp,
             action => action,

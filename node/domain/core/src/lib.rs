@@ -6,7 +6,7 @@
 //! point, no hash-map order, no Unicode tables, and no input that makes it panic. Time arrives as a [`Stamp`] with each
 //! command; random values are part of commands; a [`Level`] says which rules apply at a log index.
 //!
-//! The folders are five layers. Each uses only those before it; `node/tests/upward_dependencies.txt` lists the
+//! The folders are five layers. Each uses only those before it; `node/tests/upward_dependencies` lists the
 //! exceptions, and a test forbids new ones.
 //!
 //! `values/`: identifiers, results and their encoding

@@ -9,7 +9,7 @@ use quorate_alerts::syslog::{Kind, Record, Server, ServerSettings, StartError, T
 use quorate_alerts::{Pem, TEST_TEXT};
 use quorate_app::Clock as _;
 use quorate_app::jobs::{self, Job};
-use quorate_app::keys::secret_aad;
+use quorate_app::secret_aad;
 use quorate_core::{SyslogProfile, SyslogServer, SyslogTransport};
 use quorate_member::SystemClock;
 use quorate_message::{Message, msg};

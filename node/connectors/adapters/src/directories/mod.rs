@@ -18,8 +18,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::detours::RouteHealth;
-use quorate_app::keys::secret_aad;
 use quorate_app::nodes::AccountOwner;
+use quorate_app::secret_aad;
 use quorate_app::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
     FoundGroups, GroupQuery, ListedGroup, NotChanged, People, Person, Replica,

@@ -17,8 +17,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::detours::{Connector, Detours, Wiped};
-use quorate_app::keys::secret_aad;
 use quorate_app::nodes::AccountOwner;
+use quorate_app::secret_aad;
 use quorate_app::{
     CustomTemplates, Delivery, ExaminedStep, GatewayRequest, GatewayStanding, Message, Notifier, Preview, Reach,
     ReadGateway, SendReason, ShownGateway, Turns, WrittenText,

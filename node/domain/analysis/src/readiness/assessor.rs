@@ -119,10 +119,10 @@ impl<'a> Assessor<'a> {
                 ..LoginContext::of_user(client, user, self.now_ms)
             };
             let mut plan = plan(self.state, &context);
-            if assumed.is_at_best_place && plan.as_ref().is_some_and(|it| it.refused == Some(Refused::ByRule)) {
+            if assumed.is_at_best_place && plan.as_ref().is_some_and(|it| it.refused() == Some(Refused::ByRule)) {
                 plan = plan_by(self.state, self.rules_without_locations(), &context);
             }
-            let application = plan.as_ref().map_or(client.application, |it| it.application.id);
+            let application = plan.as_ref().map_or(client.application, |it| it.application().id);
             (self.of_plan(&context, plan, assumed.checks), application)
         };
         let best = transport::logins(client).map(by_method).min();

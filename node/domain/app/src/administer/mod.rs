@@ -1,4 +1,4 @@
-//! Administration: every use case that changes users, tokens, clients, applications, policy and access.
+//! Administration: every use case that changes users, tokens, clients, applications, policy, access, nodes and keys.
 //!
 //! Each subject has its own type and folder, and names the other subjects that it uses as its fields. [`Administrator`]
 //! only creates them.
@@ -54,14 +54,13 @@ pub use self::bulk::{
     BulkAction, BulkActions, BulkJob, BulkRow, EmailQueue, InvitationRound, MissingFilter, RowOutcome, SentLink,
     TokenAction, UserAction, needs_enrolment_allowed, takes_registration_codes,
 };
-pub(crate) use self::cluster::ca_key_aad;
 pub use self::cluster::{
     CertificateReport, Certifier, ClusterOperations, FoundingNode, IssuedJoinToken, JoinAs, LevelKeeper,
-    UpgradeBlockers, certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
+    certificate_fingerprint, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
 };
 pub use self::configured::{
-    AdministratorAlerts, ConfiguredObjects, Credentials, Destination, Edit, LARGE_LISTS, RedirectedSecret,
-    SecretChange, Stored, TlsFiles, TypedProxy, upstream_secret,
+    AdministratorAlerts, ConfiguredObjects, Credentials, Edit, LARGE_LISTS, SecretChange, Stored, TlsFiles, TypedProxy,
+    upstream_secret,
 };
 pub use self::directories::{
     GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,
@@ -80,11 +79,12 @@ pub use self::settings::{GlobalSettings, TextInUse, setting_syntax};
 pub use self::staging::{Checkpoint, Stage};
 pub(crate) use self::submitter::Submitter;
 pub use self::submitter::{
-    ChangeOptions, LockoutPolicy, PreviewedChange, Referrers, capture_preview, inherit_capture, is_weakening_watched,
+    ChangeOptions, LockoutPolicy, PreviewedChange, capture_preview, inherit_capture, is_weakening_watched,
     watch_lockouts, watch_weakening,
 };
 pub use self::tokens::{Enrolment, Material, TokenSpec, Tokens};
 pub use self::users::{NewUser, OwnPasswordChange, RadiusSessionFilter, UserChange, Users};
+use crate::clients::error::AdminError;
 use crate::ports::Deps;
 
 /// The use cases of administrators, by subject.

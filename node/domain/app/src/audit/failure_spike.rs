@@ -14,8 +14,9 @@ use std::sync::Arc;
 use quorate_core::audit::AuditRecord;
 use tokio::time::Instant;
 
-use super::{AuditError, AuditFilter, AuditQuery, AuditReader, CONFIGURATION, LoginResult, blocking};
+use super::{AuditError, AuditFilter, AuditQuery, AuditReader, CONFIGURATION, blocking};
 use crate::limits;
+use crate::ports::LoginResult;
 use crate::ports::{LoginStatistics, Order};
 
 const HOUR_MS: u64 = 3_600_000;

@@ -10,6 +10,7 @@ use quorate_credentials::fold_name;
 use super::actor::actor_labels;
 use super::class::class_of;
 use super::keys::Key;
+use crate::ports::LoginResult;
 use crate::ports::risk_class::RiskClass;
 use crate::users::names::fold_received_name;
 
@@ -46,13 +47,6 @@ pub struct AuditFilter {
     pub since_ms: Option<u64>,
     /// Only records before this time, in ms since 1970.
     pub until_ms: Option<u64>,
-}
-
-/// The result of a login.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum LoginResult {
-    Accepted,
-    Rejected,
 }
 
 impl AuditFilter {

@@ -40,7 +40,7 @@ use tokio::time::{Instant, timeout_at};
 pub use self::actor::{actor_id, actor_of};
 pub use self::class::{CONFIGURATION, INVITATION, class_of};
 pub use self::failure_spike::FailureSpike;
-pub use self::filter::{AuditFilter, LoginResult, audited_user};
+pub use self::filter::{AuditFilter, audited_user};
 pub use self::growth::AuditGrowth;
 pub use self::keeper::AuditKeeper;
 pub use self::keys::{INDEX_VERSION, index_keys};

@@ -6,8 +6,8 @@ use std::ops::Range;
 
 use quorate_core::{ClientId, Method};
 
-use crate::audit::LoginResult;
 use crate::limits::LOGIN_GROUPS;
+use crate::ports::LoginResult;
 use crate::ports::{LoginCount, LoginStatistics};
 
 /// Which logins to count, and how to group them.

@@ -13,6 +13,7 @@ use quorate_core::restore::{LaterAudit, first_node, restore};
 use quorate_core::{ClientId, Command, Fingerprint};
 
 use super::*;
+use crate::LoginResult;
 use crate::testing::{ROOT, TestArchive, TestSigner, World, new_user};
 
 const NODE: NodeId = NodeId(1);

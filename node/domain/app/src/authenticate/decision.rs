@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
+use crate::cluster::commit_blocker::CommitBlocker;
 use quorate_core::gate::{Admission, Grantee};
 use quorate_core::login::{ChallengeKind, MissingToken};
 use quorate_core::reply::Reply;
@@ -162,4 +163,15 @@ pub enum Silence {
     LogTime,
     /// No server of the client's upstream has answered.
     Upstream,
+}
+
+impl CommitBlocker {
+    /// The cause under which logins without an answer are counted.
+    #[must_use]
+    pub const fn silence(self) -> Silence {
+        match self {
+            Self::DiskFull | Self::OtherDisksFull => Silence::DiskFull,
+            Self::NoQuorum => Silence::NoQuorum,
+        }
+    }
 }

@@ -16,13 +16,13 @@
 //! way. With a default directory, local and directory names also take the same time; see [`timing::equal_work`].
 //!
 //! Caveat: rejects beyond a budget, and those of a flood of passwords for one name, are not committed one by one; see
-//! [`budget`].
+//! [`crate::clients::budget`].
 
 mod decision;
-pub(crate) mod entrances;
+mod entrances;
 mod evaluate;
 mod factors;
-pub(crate) mod identity;
+mod identity;
 mod load;
 mod passwords;
 mod rating;
@@ -55,6 +55,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 pub use self::decision::{Answer, Decision, Silence};
+pub use self::entrances::agents;
 pub use self::entrances::api_login::{ApiBrowser, ApiLogin, ApiLoginError, ApiLoginResult};
 use self::entrances::forwarding::{self, OutsideChecks};
 pub use self::entrances::reauthentication::{Resumable, TlsSession};
@@ -67,6 +68,7 @@ use self::factors::{devices, phone};
 pub(crate) use self::identity::account::AccountStatus;
 use self::identity::account::LastReads;
 pub use self::identity::entry_name::name_of_entry;
+pub use self::identity::realms::ProxyRoute;
 pub(crate) use self::identity::realms::has_conflicting_uses;
 use self::load::backlog;
 pub use self::load::backlog::Backlog;

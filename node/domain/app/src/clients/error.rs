@@ -1,11 +1,13 @@
 //! The errors of administrative requests.
 
+use std::fmt;
+
 use quorate_analysis::lockout::Lockouts;
 use quorate_analysis::weakest::Ways;
 use quorate_core::{Field, Outcome, PendingId, Permission, Refusal};
 use quorate_message::{FieldError, Message, counted, msg};
 
-use crate::administer::{Referrers, UpgradeBlockers};
+use crate::cluster::levels::UpgradeBlockers;
 use crate::ports::ProposeError;
 use crate::ports::hash_queue::HashRefused;
 
@@ -229,4 +231,24 @@ pub(crate) fn not_undoable() -> AdminError {
 pub(crate) fn unexpected(outcome: Outcome) -> AdminError {
     tracing::error!(?outcome, "a command returned an outcome of the wrong kind");
     AdminError::Unknown
+}
+
+/// The objects that still refer to another one: the first few, and how many more there are.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Referrers {
+    /// Each with its kind, such as `client vpn`.
+    pub first: Vec<String>,
+    pub more: usize,
+}
+
+impl fmt::Display for Referrers {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match (&self.first[..], self.more) {
+            // They are gone by now.
+            ([], _) => f.write_str("other objects"),
+            ([only], 0) => f.write_str(only),
+            ([names @ .., last], 0) => write!(f, "{} and {last}", names.join(", ")),
+            (names, more) => write!(f, "{} and {more} more", names.join(", ")),
+        }
+    }
 }

@@ -1,8 +1,8 @@
 //! The systems that send requests to a node: gateways, machines and programs.
 //!
 //! What identifies a sender belongs here (secrets, certificates, networks and their geography), and so do its
-//! connections, the text that it sends, and its requests besides logins, such as accounting. Logins are decided in
-//! `authenticate`, and clients are configured in `administer`.
+//! connections, the text that it sends, the validation and the errors of its requests, and accounting. Logins are
+//! decided in `authenticate`, and clients are configured in `administer`.
 
 pub(crate) mod accounting;
 pub(crate) mod budget;

@@ -3,8 +3,6 @@
 use quorate_core::{SealedPlace, State, WithSecrets, configured_place};
 use quorate_seal::{Aad, Field};
 
-use crate::administer::ca_key_aad;
-
 /// The associated data of the sealed fields of a configured object.
 pub fn secret_aad<Id: WithSecrets>(id: Id) -> Aad {
     const {
@@ -39,6 +37,17 @@ pub(crate) fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
         configured_place!() => place.configured().map(|(field, id)| (Field::Configured(field), id))?,
     };
     Some(Aad { field, record })
+}
+
+/// The CA key has no ID of its own, so the first half of the cluster's ID is used.
+pub(crate) fn ca_key_aad(cluster_id: &[u8; 16]) -> Aad {
+    let (half, _) = cluster_id
+        .split_first_chunk()
+        .expect("invariant: sixteen bytes have a first half");
+    Aad {
+        field: Field::ClusterCaKey,
+        record: u64::from_be_bytes(*half),
+    }
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Why a node cannot get anything into the log. Timeouts and full queues are only its symptoms.
 
-use crate::{CommitStatus, Silence};
+use crate::ports::CommitStatus;
 
 /// What keeps every login and change at this node from being committed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -26,14 +26,5 @@ impl CommitBlocker {
             (!status.can_commit(), Self::NoQuorum),
         ];
         causes.into_iter().find_map(|(holds, cause)| holds.then_some(cause))
-    }
-
-    /// The cause under which logins without an answer are counted.
-    #[must_use]
-    pub const fn silence(self) -> Silence {
-        match self {
-            Self::DiskFull | Self::OtherDisksFull => Silence::DiskFull,
-            Self::NoQuorum => Silence::NoQuorum,
-        }
     }
 }

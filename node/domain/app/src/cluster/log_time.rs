@@ -19,7 +19,7 @@ use quorate_core::{Command, Level, LevelRule, NodeId, Outcome, State, limits as 
 use quorate_message::{Message, utc};
 use tokio::time::Instant;
 
-use crate::administer::common_level;
+use super::levels::common_level;
 use crate::audit::AuditReader;
 use crate::cluster::jobs;
 use crate::limits;

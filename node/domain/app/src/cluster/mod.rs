@@ -1,7 +1,7 @@
 //! A node as a member of its cluster.
 //!
-//! What keeps the service running belongs here, whichever users and clients it has: reports and orders between nodes,
-//! the application key, the log's time, spares, draining, isolation, detours, background jobs and expiry dates.
+//! What keeps the service running belongs here, whichever users and clients it has: the log's time, levels, spares,
+//! draining, isolation, detours, background jobs, expiry dates, and the places of sealed values.
 
 pub(crate) mod aad;
 pub(crate) mod commit_blocker;
@@ -10,5 +10,6 @@ pub(crate) mod drain;
 pub mod expiry;
 pub mod isolation;
 pub mod jobs;
+pub(crate) mod levels;
 pub(crate) mod log_time;
 pub mod spares;

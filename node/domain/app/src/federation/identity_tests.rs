@@ -27,7 +27,7 @@ struct NoPeers;
 impl PeerHttp for NoPeers {
     async fn send(
         &self,
-        _: crate::administer::nodes::ServiceKind,
+        _: quorate_pacing::ServiceKind,
         _: &Federation,
         url: &str,
         _: Option<String>,

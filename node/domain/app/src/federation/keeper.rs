@@ -8,6 +8,7 @@ use quorate_core::command::FederationStep;
 use quorate_core::federation::Logout;
 use quorate_core::{ClientId, KeyPurpose, SessionId, UserId};
 use quorate_pacing::Backlog;
+use quorate_pacing::ServiceKind;
 use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -15,7 +16,6 @@ use tokio::time::Instant;
 use super::metadata::Failures;
 use super::{IdentityProvider, Rejection, detail, form, limits};
 use crate::CommitBlocker;
-use crate::administer::nodes::ServiceKind;
 use crate::cluster::jobs::{self, Job};
 
 impl IdentityProvider {

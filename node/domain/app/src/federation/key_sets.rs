@@ -10,6 +10,7 @@ use quorate_core::audit::FederationProblem as Problem;
 use quorate_core::federation::Federation;
 use quorate_core::{Client, ClientId, Revision};
 use quorate_oauth::jwt::{self, Jwt, JwtError};
+use quorate_pacing::ServiceKind;
 use quorate_signing::PublicKey;
 use serde_json::Value;
 use tokio::task::JoinHandle;
@@ -17,7 +18,6 @@ use tokio::time::timeout;
 
 use super::client_auth::unverified;
 use super::{IdentityProvider, Rejection, limits};
-use crate::administer::nodes::ServiceKind;
 
 /// Each has the revision of its client, whose URL may change.
 #[derive(Default)]

@@ -7,11 +7,11 @@ use quorate_core::command::FederationStep;
 use quorate_core::federation::{ConsumerService, Federation, LogoutService, NameIdFormat, Protocol, ServiceProvider};
 use quorate_core::{Client, ClientId, Der, KeyPurpose, Portal, Revision, Settings, SigningAlgorithm};
 use quorate_message::{Message, msg};
+use quorate_pacing::ServiceKind;
 use quorate_saml::{RequestedAttribute, SpMetadata};
 use strum::IntoEnumIterator;
 
 use super::{IdentityProvider, Rejection, detail, entity_id};
-use crate::administer::nodes::ServiceKind;
 
 /// Why the last refresh of each client has failed, with the client's revision at that time.
 pub(super) type Failures = BTreeMap<ClientId, (Revision, Message)>;

@@ -51,6 +51,7 @@ use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem};
 use quorate_core::command::{Federate, FederationStep, GrantAccess, GrantStep};
 use quorate_core::federation::Federation;
 use quorate_core::{Client, ClientId, Command, OauthClientId, Outcome, Portal, State, UserId, site_of};
+use quorate_pacing::ServiceKind;
 use quorate_pacing::{Buckets, Rate};
 use quorate_seal::{Aad, Field};
 use tokio::runtime::Handle;
@@ -68,7 +69,6 @@ pub use self::saml::entity_id;
 pub use self::sign_in::{Denial, SignInRequest, Started};
 pub use self::templates::SamlTemplate;
 use crate::Sessions;
-use crate::administer::nodes::ServiceKind;
 use crate::ports::{Deps, aad};
 
 /// Sends requests to the HTTPS URLs of clients.

@@ -18,7 +18,6 @@ use super::{
 use crate::clients::geography::Geography;
 use crate::limits;
 use crate::ports::propose::propose_until_known;
-use crate::users::passwords::nt_hash_to_keep;
 use quorate_message::{Message, msg};
 
 /// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
@@ -135,4 +134,11 @@ pub(crate) fn why_sealed(deps: &Deps) -> Message {
         None => msg::this_node_is_sealed(),
         Some(_) => msg::this_node_lacks_key(deps.state().cluster().map_or(0, |cluster| cluster.current_key())),
     }
+}
+
+/// The NT hash of a new local password, if the policy keeps such hashes.
+pub(crate) fn nt_hash_to_keep(state: &State, password: &[u8]) -> Option<Zeroizing<[u8; 16]>> {
+    let is_kept = state.policy().keeps_nt_hashes && !password.is_empty();
+    let text = str::from_utf8(password).ok().filter(|_| is_kept)?;
+    Some(Zeroizing::new(quorate_chap::NtHash::of(text).0))
 }

@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use crate::detours::RouteHealth;
+use super::RouteHealth;
 
 /// Sends requests to directories. Each directory has its own deadlines and connection limit, so that one that hangs
 /// does not delay the others.

@@ -1,5 +1,6 @@
 //! What slows a member down although it runs. Consensus measures it, and decides the thresholds.
 
+use minicbor::{Decode, Encode};
 use std::time::Duration;
 
 /// The measurements of one member. A node of release 0.5 or earlier reports no flush and no pause.
@@ -39,4 +40,24 @@ pub enum HandOverError {
     Unknown,
     /// The leader has declined, for this reason.
     Refused(String),
+}
+
+/// What a node knows about its own route to a service.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum RouteHealth {
+    /// A probe was answered in this time.
+    #[n(0)]
+    Answers(#[n(0)] Duration),
+    /// The service may be one that ignores probes. It answered the last request; the time is zero unless it is slow.
+    #[n(1)]
+    Presumed(#[n(0)] Duration),
+    /// The service may be one that ignores probes, and no recent request says anything.
+    #[n(2)]
+    Unknown,
+    #[n(3)]
+    Fails,
+    /// A part of a probe was answered in this time. The number counts the servers that were silent; `u32::MAX` means
+    /// that no request would have succeeded.
+    #[n(4)]
+    Partly(#[n(0)] Duration, #[n(1)] u32),
 }

@@ -1,6 +1,6 @@
 //! The ports of the use cases, as traits: replicated state, time, randomness, closed audit segments and their
 //! signatures, directories and gateways. The shared ways to call them belong here too: proposing until the outcome is
-//! known, and running a call that blocks.
+//! known, running a call that blocks, and waiting for a hash thread.
 //!
 //! `boot` binds them in production. Tests use a replica that is one `State` in memory.
 
@@ -8,6 +8,7 @@ mod audit;
 mod blocked;
 pub(crate) mod blocking;
 mod deps;
+mod destination;
 mod directory;
 pub(crate) mod hash_queue;
 mod health;
@@ -31,18 +32,21 @@ use zeroize::Zeroizing;
 pub use audit::{ArchiveStatus, AuditArchive, HeadSigner, Order};
 pub use blocked::Blocked;
 pub use deps::Deps;
-pub(crate) use deps::{aad, why_sealed};
+pub(crate) use deps::{aad, nt_hash_to_keep, why_sealed};
+pub use destination::{Destination, RedirectedSecret};
 pub use directory::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
     FoundGroups, GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,
 };
-pub use health::{Ailment, HandOverError, MemberHealth};
+pub use hash_queue::{HashFigures, HashQueue, HashRefused};
+pub use health::{Ailment, HandOverError, MemberHealth, RouteHealth};
 pub use links::{LinkState, LinkTrouble, NetworkStatus, NodeLink};
 pub use notifier::{
     AccountChange, CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NewPlace, NoGateways, Notifier,
     Preview, Reach, ReadGateway, SendReason, ShownGateway, WrittenText,
 };
-pub use statistics::{ActiveUsers, LoginCount, LoginStatistics, StatisticsStatus};
+pub use risk_class::{RiskClass, RiskCounts};
+pub use statistics::{ActiveUsers, LoginCount, LoginResult, LoginStatistics, StatisticsStatus};
 pub use status::{ClockStatus, ClusterStatus, CommitStatus, DiskStatus, Member, MemberKind, ProposalCounts, Role};
 pub use upstream::{UpstreamPassword, UpstreamReply, UpstreamRequest, Upstreams};
 pub use web_push::{PushOutcome, Subscription, WebPush};

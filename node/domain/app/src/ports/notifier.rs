@@ -13,8 +13,8 @@ use quorate_message::FieldError;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
+use super::RedirectedSecret;
 use super::{ExaminedStep, WebPush};
-use crate::administer::RedirectedSecret;
 
 /// Sends messages through gateways. Only the adapter understands their settings.
 #[async_trait]

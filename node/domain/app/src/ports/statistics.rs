@@ -8,7 +8,6 @@ use quorate_core::audit::Object;
 use quorate_core::{ClientId, CodeKind, Method, TokenId, UserId};
 
 use super::risk_class::RiskCounts;
-use crate::audit::LoginResult;
 
 /// Counts of logins by hour, and when tokens and clients were last used. All calls read from disk and may block.
 pub trait LoginStatistics: Send + Sync + 'static {
@@ -103,4 +102,11 @@ pub struct StatisticsStatus {
     pub recounts: u64,
     /// The cluster's rated logins since this node started and caught up.
     pub rated: RiskCounts,
+}
+
+/// The result of a login.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum LoginResult {
+    Accepted,
+    Rejected,
 }

@@ -6,10 +6,11 @@ use quorate_core::{RiskPolicyId, RiskPolicySettings};
 use tokio::time::Instant;
 
 use super::{Analysis, WhatIfError};
-use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader, LoginResult};
+use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader};
 use crate::clients::error::AdminError;
 use crate::clients::fields::Draft;
 use crate::limits;
+use crate::ports::LoginResult;
 use crate::ports::Order;
 
 /// Draft settings to try on the past logins of a policy.

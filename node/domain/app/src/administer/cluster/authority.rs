@@ -16,8 +16,8 @@ use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 use super::ClusterOperations;
-use super::nodes::ca_key_aad;
 use crate::clients::error::AdminError;
+use crate::cluster::aad::ca_key_aad;
 use crate::limits;
 use crate::ports::Member;
 

@@ -10,9 +10,8 @@ mod upgrade_tests;
 use std::sync::Arc;
 
 pub use self::authority::{CertificateReport, Certifier, certificate_fingerprint, trusted_pem};
-pub(crate) use self::nodes::ca_key_aad;
 pub use self::nodes::{FoundingNode, IssuedJoinToken, JoinAs, found_cluster, is_key_of, unseal_ca_keys};
-pub use self::upgrade::{LevelKeeper, UpgradeBlockers, common_level};
+pub use self::upgrade::LevelKeeper;
 use super::Submitter;
 
 /// Nodes, the certificate authority, upgrades and backups.

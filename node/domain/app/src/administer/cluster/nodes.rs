@@ -8,7 +8,7 @@ use quorate_core::command::{
 };
 use quorate_core::{Actor, Cluster, Command, JoinTokenId, Node, NodeId, Outcome, Permission, Refusal, Sealed, State};
 use quorate_message::msg;
-use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
+use quorate_seal::{Field, KeyRing, NONCE_LEN};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -17,6 +17,7 @@ use crate::administer::nodes::{NodeAction, Resilience, Shortfall};
 use crate::clients::error::AdminError;
 use crate::clients::error::unexpected;
 use crate::clients::fields::FieldErrors;
+use crate::cluster::aad::ca_key_aad;
 use crate::limits;
 use crate::ports::{Entropy, random};
 
@@ -297,16 +298,5 @@ fn removal_refused(shortfall: Shortfall) -> AdminError {
     match shortfall {
         Shortfall::LastFullVoter => AdminError::field("node", msg::is_last_full_voter(), msg::add_full_node_first()),
         other => AdminError::WouldStopLogins(other.message()),
-    }
-}
-
-/// The CA key has no ID of its own, so the first half of the cluster's ID is used.
-pub(crate) fn ca_key_aad(cluster_id: &[u8; 16]) -> Aad {
-    let (half, _) = cluster_id
-        .split_first_chunk()
-        .expect("invariant: sixteen bytes have a first half");
-    Aad {
-        field: Field::ClusterCaKey,
-        record: u64::from_be_bytes(*half),
     }
 }

@@ -5,7 +5,8 @@ use quorate_core::{AddressSourceId, AddressSourceSettings, SealedUrl};
 use quorate_message::msg;
 use url::Url;
 
-use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
+use super::{ConfiguredObjects, Edit};
+use crate::ports::{Destination, RedirectedSecret};
 
 impl ConfiguredObjects {
     /// Seals the URL of a source. An empty URL removes the stored one, and None keeps it.

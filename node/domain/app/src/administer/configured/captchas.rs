@@ -2,7 +2,8 @@
 
 use quorate_core::{CaptchaId, CaptchaKind, CaptchaSettings, Sealed};
 
-use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
+use super::{ConfiguredObjects, Edit};
+use crate::ports::{Destination, RedirectedSecret};
 
 impl ConfiguredObjects {
     /// Seals the secret key of a profile. An empty one keeps the stored key, unless its destination has changed.

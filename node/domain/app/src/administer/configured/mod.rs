@@ -38,7 +38,6 @@ use zeroize::Zeroizing;
 
 pub use self::alerts::AdministratorAlerts;
 pub use self::clients::{Credentials, SecretChange};
-pub use self::destination::{Destination, RedirectedSecret};
 pub use self::edit::{Edit, Stored};
 pub use self::proxies::TypedProxy;
 pub use self::tls_peers::LARGE_LISTS;

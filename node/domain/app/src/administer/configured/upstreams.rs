@@ -5,9 +5,10 @@ use quorate_message::msg;
 use quorate_seal::{KeyRing, SealError};
 use zeroize::Zeroizing;
 
-use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
+use super::{ConfiguredObjects, Edit};
 use crate::cluster::aad::secret_aad;
 use crate::limits;
+use crate::ports::{Destination, RedirectedSecret};
 
 impl ConfiguredObjects {
     /// Seals the shared secret of an upstream. An empty one keeps the stored secret, unless a server was added: one

@@ -19,8 +19,8 @@ use crate::administer::users::local_attributes::{check_own_groups, check_own_lan
 use crate::administer::{Material, TokenSpec};
 use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
+use crate::ports::nt_hash_to_keep;
 use crate::users::address;
-use crate::users::passwords::nt_hash_to_keep;
 
 /// What the rows so far will create.
 #[derive(Default)]

@@ -27,7 +27,7 @@ use tokio::time::Instant;
 use self::talk::KeyRequest;
 pub use self::talk::{Holder, KeyReport};
 use crate::administer::is_key_of;
-use crate::ports::Deps;
+use crate::ports::{Deps, why_sealed};
 use crate::{AdminError, Submitter, limits};
 
 /// Where a node keeps its keys between starts. Errors are sentences for the operator.

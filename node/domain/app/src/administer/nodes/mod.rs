@@ -48,6 +48,7 @@ pub use self::test_alerts::{AlertSender, AlertTarget, TestedTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
 use crate::cluster::expiry::Expiry;
 use crate::cluster::isolation::Isolator;
+pub use crate::cluster::jobs::{JobReport, JobState};
 use crate::{
     AddressStore, AdminError, AuditReader, ClusterStatus, ConfiguredObjects, Drain, Member, Observations, Replica,
     limits,

@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use minicbor::{Decode, Encode};
 use quorate_core::{DirectoryId, GatewayId, UpstreamId};
-use quorate_message::{Message, msg};
+use quorate_message::Message;
 
 use crate::cluster::expiry::{Expiry, ExpiryKind};
-use crate::cluster::jobs::Job;
+use crate::cluster::jobs::{Job, JobReport, JobState, or_text};
 
 /// What only the node itself knows. Times are in ms since 1970, by its own clock.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
@@ -192,63 +192,6 @@ impl Backups {
     }
 }
 
-/// A background job of one node.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct JobReport {
-    #[n(0)]
-    pub name: String,
-    #[n(1)]
-    pub state: JobState,
-    /// When it last had no work left undone, since the node started.
-    #[n(2)]
-    pub last_success_ms: Option<u64>,
-}
-
-impl JobReport {
-    /// None for a job of a later release.
-    #[must_use]
-    pub fn job(&self) -> Option<Job> {
-        self.name.parse().ok()
-    }
-}
-
-/// How a job is doing, from good to bad.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-pub enum JobState {
-    #[n(0)]
-    Running,
-    #[n(1)]
-    CatchingUp,
-    /// Its last attempt failed for this reason; it tries again. Earlier releases send only the text.
-    #[n(2)]
-    Failed(#[n(0)] String, #[n(1)] Option<Message>),
-    /// Only a restart of the node brings it back.
-    #[n(3)]
-    Stopped,
-}
-
-impl JobState {
-    #[must_use]
-    pub fn failed(reason: Message) -> Self {
-        Self::Failed(reason.to_string(), Some(reason))
-    }
-
-    #[must_use]
-    pub fn is_failing(&self) -> bool {
-        *self > Self::CatchingUp
-    }
-
-    /// Why the job is failing; empty if it is not.
-    #[must_use]
-    pub fn failure(&self) -> Message {
-        match self {
-            Self::Failed(text, message) => or_text(message.as_ref(), text),
-            Self::Stopped => msg::job_stopped(),
-            Self::Running | Self::CatchingUp => Message::verbatim(""),
-        }
-    }
-}
-
 /// A node's alert rules, where it sends alerts, and those that are not over.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Alerts {
@@ -400,10 +343,6 @@ pub enum DropCause {
     UpstreamUnavailable,
 }
 
-fn or_text(message: Option<&Message>, text: &str) -> Message {
-    message.cloned().unwrap_or_else(|| Message::verbatim(text))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -446,7 +385,7 @@ mod tests {
 
     #[test]
     fn a_failure_keeps_its_code_and_earlier_releases_exchange_its_text() {
-        let reason = msg::server_silent(5);
+        let reason = quorate_message::msg::server_silent(5);
         let backups = Backups {
             failed: Some(reason.to_string()),
             failed_message: Some(reason.clone()),

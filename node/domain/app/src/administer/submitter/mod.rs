@@ -17,7 +17,6 @@ use zeroize::Zeroizing;
 
 pub use self::capture::{PreviewedChange, capture_preview, inherit_capture};
 pub use self::lockouts::{LockoutPolicy, watch_lockouts};
-pub use self::referrers::Referrers;
 pub(super) use self::weakening::{Searches, can_weaken};
 pub use self::weakening::{is_weakening_watched, watch_weakening};
 use crate::clients::error::AdminError;

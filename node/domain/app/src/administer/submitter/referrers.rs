@@ -1,32 +1,11 @@
 //! What still refers to an object that cannot be deleted for that reason, by name.
 
-use std::fmt;
-
 use quorate_core::audit::Object;
 use quorate_core::{Change, Command, ConfiguredKind, State};
 
 use super::Submitter;
+use crate::clients::error::Referrers;
 use crate::limits;
-
-/// The objects that still refer to another one: the first few, and how many more there are.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Referrers {
-    /// Each with its kind, such as `client vpn`.
-    pub first: Vec<String>,
-    pub more: usize,
-}
-
-impl fmt::Display for Referrers {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (&self.first[..], self.more) {
-            // They are gone by now.
-            ([], _) => f.write_str("other objects"),
-            ([only], 0) => f.write_str(only),
-            ([names @ .., last], 0) => write!(f, "{} and {last}", names.join(", ")),
-            (names, more) => write!(f, "{} and {more} more", names.join(", ")),
-        }
-    }
-}
 
 impl Submitter {
     /// What keeps the changes of a refused command from being made.

@@ -23,9 +23,10 @@ use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::ports::Contact;
+use crate::ports::nt_hash_to_keep;
 use crate::users::address;
 use crate::users::names::{user_by_own_name, user_named};
-use crate::users::passwords::{History, add_broken, nt_hash_to_keep};
+use crate::users::passwords::{History, add_broken};
 
 /// A new user, optionally with a first token, created as one atomic change.
 #[derive(Default)]

@@ -5,5 +5,5 @@ pub(super) mod entry_name;
 pub(super) mod lookup;
 pub(super) mod named_user;
 pub(super) mod outer_name;
-pub(crate) mod realms;
+pub(super) mod realms;
 pub(super) mod search_names;

@@ -16,12 +16,12 @@ use quorate_core::{
     Command, CrlHeader, CrlUrl, Level, Outcome, Revision, SerialBlock, TlsProfile, TlsProfileId, TlsProfileSettings,
 };
 use quorate_message::{Message, msg};
+use quorate_pacing::ServiceKind;
 use quorate_tls_profile::{RevocationList, now_s, overdue_s, read_downloaded_lists};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, timeout_at};
 
 use super::{deltas, newest_lists};
-use crate::administer::nodes::ServiceKind;
 use crate::cluster::jobs;
 use crate::{Replica, Role, limits, propose_until_known, run_blocking};
 

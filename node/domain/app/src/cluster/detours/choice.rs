@@ -2,31 +2,11 @@
 
 use std::time::Duration;
 
-use minicbor::{Decode, Encode};
 use quorate_core::NodeId;
 use tokio::time::Instant;
 
 use crate::limits::{self, RoutePace};
-
-/// What a node knows about its own route to a service.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum RouteHealth {
-    /// A probe was answered in this time.
-    #[n(0)]
-    Answers(#[n(0)] Duration),
-    /// The service may be one that ignores probes. It answered the last request; the time is zero unless it is slow.
-    #[n(1)]
-    Presumed(#[n(0)] Duration),
-    /// The service may be one that ignores probes, and no recent request says anything.
-    #[n(2)]
-    Unknown,
-    #[n(3)]
-    Fails,
-    /// A part of a probe was answered in this time. The number counts the servers that were silent; `u32::MAX` means
-    /// that no request would have succeeded.
-    #[n(4)]
-    Partly(#[n(0)] Duration, #[n(1)] u32),
-}
+use crate::ports::RouteHealth;
 
 /// A peer's route.
 #[derive(Debug, Clone, Copy)]

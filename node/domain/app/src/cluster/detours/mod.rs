@@ -31,13 +31,14 @@ use quorate_pacing::ServiceKind;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, timeout, timeout_at};
 
-pub use self::choice::{Extent, RouteHealth, Trouble};
+pub use self::choice::{Extent, Trouble};
 use self::compare::Route;
 pub use self::parked::{Parked, Ticket};
 pub use self::wire::Wiped;
 pub(crate) use self::wire::encoded_len;
 use self::wire::{About, DECLINED, Question};
 use crate::limits::{self, RoutePace};
+pub use crate::ports::RouteHealth;
 use crate::{Drain, Replica};
 
 /// Port for the peers that take work from this node: the same that take logins while its clock is wrong.

@@ -8,6 +8,7 @@
 //! needs its own timeout to recover. The list belongs to the process, which runs one node.
 
 mod kinds;
+mod report;
 #[cfg(test)]
 mod tests;
 
@@ -17,12 +18,14 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_message::{Message, msg};
+use quorate_pacing::ServiceKind;
 use tokio::runtime::Handle;
 use tokio::task::{Id, JoinSet};
 use tokio::time::{Instant, sleep};
 
 pub use self::kinds::Job;
-use crate::administer::nodes::{JobReport, JobState, ServiceKind};
+pub(crate) use self::report::or_text;
+pub use self::report::{JobReport, JobState};
 
 static WATCHED: Mutex<Vec<Arc<Mutex<Progress>>>> = Mutex::new(Vec::new());
 

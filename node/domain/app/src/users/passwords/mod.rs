@@ -4,7 +4,6 @@ mod history;
 
 use quorate_credentials::BrokenRule;
 use quorate_message::Message;
-use zeroize::Zeroizing;
 
 pub(crate) use self::history::{History, verifier_aad};
 use crate::clients::fields::FieldErrors;
@@ -19,11 +18,4 @@ pub(crate) fn add_broken(errors: &mut FieldErrors, field: &str, broken: &[Broken
 /// One sentence for each broken rule, for the user.
 pub(crate) fn sentences(broken: &[BrokenRule]) -> Vec<Message> {
     broken.iter().map(|rule| rule.sentence()).collect()
-}
-
-/// The NT hash of a new local password, if the policy keeps such hashes.
-pub(crate) fn nt_hash_to_keep(state: &quorate_core::State, password: &[u8]) -> Option<Zeroizing<[u8; 16]>> {
-    let is_kept = state.policy().keeps_nt_hashes && !password.is_empty();
-    let text = str::from_utf8(password).ok().filter(|_| is_kept)?;
-    Some(Zeroizing::new(quorate_chap::NtHash::of(text).0))
 }
