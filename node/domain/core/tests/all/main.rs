@@ -26,7 +26,6 @@ mod origins;
 mod own_passkeys;
 mod pending;
 mod permissions;
-mod planners;
 mod plans;
 mod programs;
 mod properties;

@@ -51,7 +51,6 @@ impl Demand {
 
     fn is_covered_by(&self, waiver: Waiver, level: Level) -> bool {
         let mut sources = Source::iter().filter(|source| self.sources & (1 << *source as u8) != 0);
-        super::comparison::note(waiver, self.sources);
         sources.all(|source| covers(waiver, source, level).includes(self.factor))
     }
 

@@ -23,7 +23,6 @@
 
 mod account;
 mod choice;
-pub mod comparison;
 mod context;
 mod deadline;
 mod demands;
@@ -38,7 +37,6 @@ mod network;
 mod on_request;
 mod origins;
 mod passkeys;
-mod previous;
 mod proof;
 mod questions;
 mod refused;
@@ -130,14 +128,11 @@ pub fn plan_by<'a>(
     rules: impl IntoIterator<Item = &'a Arc<Rule>>,
     context: &LoginContext<'_>,
 ) -> Option<Plan> {
-    let rules = Vec::from_iter(rules); // compare
-    let expected = previous::plan_by(state, rules.iter().copied(), context); // compare
     let usual = usual_plan(state, rules, context)?;
     let policy = state.risk_policy_of(&usual.application).map(|it| &it.settings);
     let mut plan = usual.with_request_and_rating(state, context, policy);
     plan.offer_reauthentication(state, context, policy);
     plan.guard_credentials(state, context);
-    comparison::check(&plan, expected, state.level()); // compare
     Some(plan)
 }
 
