@@ -130,12 +130,6 @@ pub(crate) fn unreadable(entry: &Entry) -> Vec<&'static str> {
     MANDATORY.into_iter().filter(|name| !is_lds && lacks(name)).collect()
 }
 
-/// Whether these [`unreadable`] attributes leave a computer's state unknown. A computer has no password login to fall
-/// back on, and is closed by disabling it. Other hidden attributes, as in the global catalog, only raise the alert.
-pub(crate) fn hides_computer_state(unreadable: &[&str]) -> bool {
-    unreadable.contains(&"userAccountControl")
-}
-
 /// The state of an account at the given time, as far as it is not [`unreadable`].
 pub(crate) fn state(entry: &Entry, now_s: i64) -> AccountState {
     let flags = entry.number("userAccountControl").unwrap_or_default();
@@ -315,15 +309,6 @@ mod tests {
         assert_eq!(missing(&in_catalog), ["accountExpires", "pwdLastSet"]);
         assert!(missing(&["objectSid"]).is_empty());
         assert_eq!(missing(&[]), MANDATORY);
-    }
-
-    #[test]
-    fn a_computer_needs_only_its_account_control() {
-        for shown in MANDATORY {
-            let entry = Entry::with("cn=pc1", &[(shown, &b"1"[..]), ("primaryGroupID", &b"515"[..])]);
-            let is_hidden = hides_computer_state(&unreadable(&entry));
-            assert_eq!(is_hidden, shown != "userAccountControl", "{shown}");
-        }
     }
 
     #[test]

@@ -42,8 +42,6 @@ pub struct Person {
     pub service_state: AccountState,
     /// Attributes that every account has, but that could not be read. If there are any, `state` may be incomplete.
     pub unreadable: Vec<&'static str>,
-    /// Whether too much is unreadable to rely on `state`.
-    pub is_state_unknown: bool,
     /// The filters exclude the members of a group, and the entry's memberships may be hidden from them.
     pub may_be_excluded: bool,
     /// When the password was set, in ms since 1970 by the directory's clock. Active Directory erases this time while
@@ -130,7 +128,6 @@ pub(crate) fn person(entry: &Entry, attributes: &Attributes, kind: Kind, now_s: 
             Kind::ActiveDirectory => active_directory::state(entry, now_s),
         },
         service_state: account::service_state(entry, now_s),
-        is_state_unknown: !unreadable.is_empty(),
         unreadable,
         may_be_excluded: false,
         password_set_ms: password_set_ms(entry),

@@ -131,16 +131,10 @@ impl Evidence<'_> {
     }
 
     fn account_block(&self) -> Option<Reason> {
-        let blocks = [
-            (
-                self.state.has_account_ended(self.user, self.now_ms),
-                Reason::AccountEnded,
-            ),
-            (!self.user.enabled, Reason::UserDisabled),
-            (!self.user.is_active(), Reason::DisabledInDirectory),
-            (self.user.locked_at(self.now_ms), Reason::Locked),
-        ];
-        blocks.into_iter().find_map(|(holds, reason)| holds.then_some(reason))
+        if let Some(bar) = self.state.account_bar(self.user, self.now_ms) {
+            return Some(bar.reason());
+        }
+        self.user.locked_at(self.now_ms).then_some(Reason::Locked)
     }
 
     /// The obstacle at the client of a recent login that did not succeed, if the login's own story would not name it.

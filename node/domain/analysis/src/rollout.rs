@@ -56,7 +56,7 @@ pub fn progress<R: Copy>(state: &State, now_ms: u64, reach: impl Fn(&User) -> R)
         let active = state
             .users_after(None)
             .map(Arc::as_ref)
-            .filter(|it| is_active(state, it, now_ms));
+            .filter(|it| state.may_log_in(it, now_ms));
         let (new, enrolled): (Vec<&User>, Vec<&User>) = active.partition(|user| needs_first_token(state, user));
         let enrolled = Census::of(&[state], enrolled.into_iter());
         survey.count(&enrolled, &by_admission(&enrolled));
@@ -78,7 +78,7 @@ pub fn missing_after<'a, R: Copy + 'a>(
 ) -> impl Iterator<Item = MissingUser<R>> + 'a {
     let mut survey = Survey::new(state, now_ms);
     let users = state.users_after_id(after).map(Arc::as_ref);
-    let mut new = users.filter(move |it| is_active(state, it, now_ms) && needs_first_token(state, it));
+    let mut new = users.filter(move |it| state.may_log_in(it, now_ms) && needs_first_token(state, it));
     let batches = std::iter::from_fn(move || {
         if survey.clients.is_empty() {
             return None;
@@ -89,10 +89,6 @@ pub fn missing_after<'a, R: Copy + 'a>(
         (!census.users().is_empty()).then_some(missing)
     });
     batches.flatten()
-}
-
-fn is_active(state: &State, user: &User, now_ms: u64) -> bool {
-    user.enabled && user.is_active() && !state.has_account_ended(user, now_ms)
 }
 
 /// Finds the dates for a series of emails, by planning at one client of each class. Keep it only for that series: it

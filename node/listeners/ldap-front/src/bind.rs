@@ -61,9 +61,7 @@ impl Validity {
     pub fn check(&self, replica: &dyn Replica, client: ClientId, now_ms: u64) -> Result<(), Dropped> {
         let state = replica.state();
         let is_unchanged = |bound: &User| {
-            let user = state
-                .user(bound.id)
-                .filter(|it| it.enabled && it.is_active() && !state.has_account_ended(it, now_ms));
+            let user = state.user(bound.id).filter(|it| state.may_log_in(it, now_ms));
             user.is_some_and(|it| it.epoch == bound.epoch && it.password_revision == bound.password_revision)
         };
         let is_valid = state

@@ -82,4 +82,7 @@ messages! {
         "The next reminder of an invitation will end the links in all emails except the two latest.";
     tightening_offline_rules() =
         "A machine will delete the offline credential of a user whom the rules no longer allow to log on there.";
+    tightening_unknown_computer_state() =
+        "Computers will not connect while Active Directory hides a part of their account state, such as the expiry \
+         date. Test the directory with a computer's name to see whether a permission is missing.";
 }

@@ -44,11 +44,7 @@ impl Directory {
             name: ACCOUNT_NAME.to_owned(),
             ..self.settings.attributes.clone()
         };
-        let read = |entry: &Entry| {
-            let mut computer = person(entry, &attributes, self.settings.kind, clock::now_s())?;
-            computer.is_state_unknown = active_directory::hides_computer_state(&computer.unreadable);
-            Some(computer)
-        };
+        let read = |entry: &Entry| person(entry, &attributes, self.settings.kind, clock::now_s());
         match self
             .seek_as(&mut connection, &attempt, filter, &[ACCOUNT_NAME], read)
             .await?

@@ -46,7 +46,7 @@ impl<'a> UserProfile<'a> {
             may_choose_password: may_choose_password(state, user),
             directory: origin.map(|origin| origin.directory),
             flags: [
-                user.enabled && !state.has_account_ended(user, now_ms),
+                state.may_log_in(user, now_ms),
                 user.is_active(),
                 user.needs_mfa(policy),
                 user.may_trust(policy),

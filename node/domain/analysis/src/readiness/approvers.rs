@@ -70,9 +70,6 @@ impl<'a> Approvers<'a> {
 
     fn can_approve(&self, user: &User) -> bool {
         let now_ms = self.state.stamp().ms;
-        user.enabled
-            && user.is_active()
-            && !self.state.has_account_ended(user, now_ms)
-            && can_be_asked(&self.state, user, now_ms)
+        self.state.may_log_in(user, now_ms) && can_be_asked(&self.state, user, now_ms)
     }
 }

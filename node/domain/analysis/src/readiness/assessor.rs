@@ -130,9 +130,7 @@ impl<'a> Assessor<'a> {
     }
 
     fn of_plan(&self, context: &LoginContext<'_>, plan: Option<Plan>, checks: Checks) -> Readiness {
-        let user = context
-            .user
-            .filter(|user| !self.state.has_account_ended(user, context.now_ms));
+        let user = context.user.filter(|user| self.state.may_log_in(user, context.now_ms));
         let Some((plan, user)) = plan.zip(user) else {
             return Readiness::Excluded(Exclusion::Account);
         };

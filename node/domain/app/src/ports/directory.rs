@@ -333,6 +333,9 @@ pub struct Person {
     /// Whether a server that may have another entry with this name could not be asked.
     #[n(23)]
     pub may_have_namesake: bool,
+    /// Whether it even hides if the account is disabled.
+    #[n(24)]
+    pub hides_account_control: bool,
 }
 
 impl Person {

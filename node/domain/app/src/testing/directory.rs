@@ -77,6 +77,7 @@ impl TestDirectories {
             addresses: Vec::new(),
             active: true,
             is_state_unknown: false,
+            hides_account_control: false,
             may_be_excluded: false,
             is_closed_by_service: false,
             is_locked: false,

@@ -75,6 +75,8 @@ pub enum Tightening {
     UnknownAccountState,
     /// The earlier codes of an invitation are not renewed by its reminders.
     EarlierInvitations,
+    /// Computers need an account state that can be read. Only a connection shows which are affected.
+    UnknownComputerState,
 }
 
 /// Whom a [`Tightening`] affects.
@@ -111,6 +113,7 @@ impl Tightening {
             Self::SpareCodes => LevelRule::SpareCodes.level(),
             Self::CredentialOrigins => LevelRule::CredentialOrigins.level(),
             Self::QualifiedGroups | Self::BoundNames => LevelRule::BoundNames.level(),
+            Self::UnknownComputerState => LevelRule::UnknownComputerState.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -158,6 +161,7 @@ impl Tightening {
             Self::DirectoryAccount => msg::tightening_directory_account(),
             Self::UnknownAccountState => msg::tightening_unknown_account_state(),
             Self::EarlierInvitations => msg::tightening_earlier_invitations(),
+            Self::UnknownComputerState => msg::tightening_unknown_computer_state(),
         }
     }
 
@@ -329,6 +333,7 @@ impl Tightening {
             Self::OfflineRules => Affected::clients(state, |client| {
                 client.machines.is_some_and(|it| it.allows_offline()) && state.rules_at(client).next().is_some()
             }),
+            Self::UnknownComputerState => Affected::clients(state, |it| it.radius().computer_directory.is_some()),
         }
     }
 }

@@ -175,6 +175,10 @@ pub enum LevelRule {
     PacedReplicas,
     /// Message gateways can have a daily limit, and invitations beyond it are queued.
     DailyLimits,
+    /// An answer to a request for approval restarts the approver's idle period.
+    ApprovalIsUse,
+    /// A computer cannot connect while its directory hides any part of its account state.
+    UnknownComputerState,
 }
 
 impl LevelRule {
@@ -228,6 +232,8 @@ impl LevelRule {
             Self::DeltaLists => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
             Self::DailyLimits => Level::SIXTH,
+            Self::ApprovalIsUse => Level::SIXTH,
+            Self::UnknownComputerState => Level::SIXTH,
         }
     }
 }

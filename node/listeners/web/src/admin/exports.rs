@@ -40,7 +40,7 @@ fn user(state: &State, taken: &UserExportRow, now_ms: u64) -> ExportedUser {
         mobile: taken.mobile.as_ref().map(secret::shown),
         language: said(user.language()),
         groups: groups.into_iter().collect(),
-        enabled: user.enabled && user.is_active() && !state.has_account_ended(user, now_ms),
+        enabled: state.may_log_in(user, now_ms),
         ends_ms: user.ends_ms,
         foreign_password: user.foreign_password,
         password_hash: taken.verifier.as_ref().and_then(hash),

@@ -128,9 +128,7 @@ fn replaced(state: &State, user: &User, lost: &[Arc<Token>]) -> Vec<Arc<Token>> 
 fn route<'a>(state: &'a State, user: &'a User, replaced: &'a [Arc<Token>], now_ms: u64) -> Result<Route<'a>, Message> {
     let route = Route::of(state, user, replaced, now_ms);
     match replaced {
-        _ if !user.enabled || !user.is_active() || state.has_account_ended(user, now_ms) => {
-            Err(msg::link_needs_account())
-        }
+        _ if !state.may_log_in(user, now_ms) => Err(msg::link_needs_account()),
         [] if needs_enrolment_allowed(state, user) => Err(msg::allow_enrolment_first()),
         [] if !plan::needs_first_token(state, user) => Err(msg::link_needs_loss()),
         [_, ..] if state.level() < Level::THIRD => Err(msg::link_needs_upgrade()),

@@ -201,7 +201,7 @@ impl UserFilter {
 impl UserState {
     #[must_use]
     pub fn of(state: &State, user: &User, now_ms: u64) -> Self {
-        if !user.enabled || !user.is_active() || state.has_account_ended(user, now_ms) {
+        if !state.may_log_in(user, now_ms) {
             UserState::Disabled
         } else if user.locked_at(now_ms) {
             UserState::Locked

@@ -150,7 +150,8 @@ impl Authenticator {
         let Ok((account_name, origin)) = read_account(&state, directory, &account) else {
             return Ok(Err(Reason::UnknownComputer));
         };
-        if origin.active && origin.is_state_unknown {
+        let needs_whole_state = state.level().has(quorate_core::LevelRule::UnknownComputerState);
+        if origin.active && origin.is_state_unknown && (needs_whole_state || account.hides_account_control) {
             return Err(Silence::Directory);
         }
         Ok(self.admit_computer(access, asked, name, &User::of_computer(account_name, origin)))

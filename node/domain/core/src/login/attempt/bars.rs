@@ -17,11 +17,9 @@ impl Attempt {
             Some(Failure::ClientDisabled)
         } else if !self.plan.application().enabled {
             Some(Failure::ApplicationDisabled)
-        } else if self.has_account_ended {
-            Some(Failure::AccountEnded)
-        } else if !user.enabled {
-            Some(Failure::UserDisabled)
-        } else if !user.is_active() || self.lacks_directory(user) {
+        } else if self.account_bar.is_some() {
+            self.account_bar
+        } else if self.lacks_directory(user) {
             Some(Failure::DisabledInDirectory)
         } else if let Some(refused) = self.plan.refused() {
             Some(refused.failure())
@@ -48,11 +46,8 @@ impl Attempt {
         user.is_some_and(|user| self.plan.may_ask_phone(&self.client, user, &self.policy))
     }
 
-    /// Whether the password is required or TLS replaces it, and the user's directory is disabled or gone.
     fn lacks_directory(&self, user: &User) -> bool {
-        (self.plan.asks_for_password() || self.plan.is_proven_by_tls())
-            && user.origin.is_some()
-            && self.directory.is_none()
+        user.origin.is_some() && self.directory.is_none() && self.plan.needs_directory(self.method)
     }
 
     /// Whether the user's directory bars the user, or cannot be asked.

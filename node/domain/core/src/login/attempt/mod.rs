@@ -52,7 +52,7 @@ pub(super) struct Attempt {
     cluster: [u8; 16],
     epochs: u32,
     pub password_delayed: bool,
-    has_account_ended: bool,
+    account_bar: Option<Failure>,
     /// Why an isolated node refuses the login.
     isolation_bars: Option<Failure>,
     /// Whether this is an isolated node that accepts no TOTP code at this client.
@@ -112,7 +112,7 @@ impl Attempt {
             policy: plan.own().over(state.policy()),
             cluster: state.challenge_scope()?,
             epochs: state.epochs(client.id, user).unwrap_or(0),
-            has_account_ended: (account.as_ref()).is_some_and(|it| state.has_account_ended(&it.user, now_ms)),
+            account_bar: (account.as_ref()).and_then(|it| state.account_bar(&it.user, now_ms)),
             isolation_bars: (account.as_ref()).and_then(|it| state.isolation_bars(client.id, &it.user, &plan, now_ms)),
             refuses_totp: state.refuses_totp(&client),
             challenge_text: text_for_strangers(state, &client, ReplyKind::Challenge),

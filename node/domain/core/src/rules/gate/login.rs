@@ -5,7 +5,7 @@ use crate::{
     plan::Plan,
     stored::{
         configured::Client,
-        records::{ApprovalStage, Evaluation, Method, Policy, Proof, Standing, Token, User, WaitingLogin},
+        records::{ApprovalStage, Evaluation, Policy, Proof, Standing, Token, User, WaitingLogin},
         state::State,
     },
     values::outcome::Reason,
@@ -62,7 +62,11 @@ impl Login<'_> {
         require(self.client.enabled, Reason::ClientDisabled)?;
         require(plan.application().enabled, Reason::ApplicationDisabled)?;
         check_account(state, user, now_ms)?;
-        require(!self.lacks_directory(state), Reason::DisabledInDirectory)?;
+        let lacks_directory = user.origin.is_some() && state.enabled_directory_of(user).is_none();
+        require(
+            !(lacks_directory && plan.needs_directory(self.judged.facts.method)),
+            Reason::DisabledInDirectory,
+        )?;
         plan.refused().map_or(Ok(()), |refused| Err(refused.reason()))?;
         require(!(plan.asks_for_code() && plan.is_locked(user, now_ms)), Reason::Locked)?;
         let is_delayed = plan.asks_for_password() && state.password_delayed(user.id, self.judged, now_ms);
@@ -75,13 +79,5 @@ impl Login<'_> {
     pub(crate) fn check_password_due(&self, now_ms: u64) -> Result<(), Reason> {
         let is_due = self.plan.checks_own_password() && self.user.is_password_due(&self.policy.passwords, now_ms);
         require(!is_due, Reason::PasswordExpired)
-    }
-
-    /// Whether the password is required or something replaces it, and the user's directory is disabled or gone.
-    fn lacks_directory(&self, state: &State) -> bool {
-        let (plan, is_passkey) = (self.plan, self.judged.facts.method == Method::Passkey);
-        self.user.origin.is_some()
-            && state.enabled_directory_of(self.user).is_none()
-            && (plan.asks_for_password() || plan.is_proven_by_tls() || is_passkey)
     }
 }

@@ -165,9 +165,7 @@ fn require(condition: bool, otherwise: Reason) -> Result<(), Reason> {
 }
 
 fn check_account(state: &State, user: &User, now_ms: u64) -> Result<(), Reason> {
-    require(!state.has_account_ended(user, now_ms), Reason::AccountEnded)?;
-    require(user.enabled, Reason::UserDisabled)?;
-    require(user.is_active(), Reason::DisabledInDirectory)
+    state.account_bar(user, now_ms).map_or(Ok(()), |bar| Err(bar.reason()))
 }
 
 fn admit_audience(state: &State, grant: &Grant, api: &Client, now_ms: u64) -> Result<Admission, Reason> {

@@ -86,8 +86,7 @@ impl<'a> GracePlanner<'a> {
             ClientKind::Console => user.role != Role::User,
             kind => !kind.controls_accounts(),
         };
-        let is_active = user.enabled && user.is_active() && !state.has_account_ended(user, self.now_ms);
-        if !(is_open && client.enabled && is_active) {
+        if !(is_open && client.enabled && state.may_log_in(user, self.now_ms)) {
             return Vec::new();
         }
         let context = LoginContext::of_user(client, user, self.now_ms);

@@ -33,8 +33,5 @@ pub fn gives_first_password(state: &State, user: &User, invitation: TokenId, now
             && token.active_at(now_ms)
             && Remembered::RegistrationCode(token).is_valid(state, now_ms)
     };
-    user.enabled
-        && !state.has_account_ended(user, now_ms)
-        && may_choose_password(state, user)
-        && state.tokens_of(user.id).any(is_open)
+    state.may_log_in(user, now_ms) && may_choose_password(state, user) && state.tokens_of(user.id).any(is_open)
 }

@@ -4,7 +4,7 @@ use crate::{
     plan::{Plan, PlanSummary, Waiver},
     stored::{
         configured::{Client, Factor},
-        records::{CodeKind, Policy, SsoUse, User},
+        records::{CodeKind, Method, Policy, SsoUse, User},
     },
     values::outcome::Reason,
 };
@@ -72,6 +72,11 @@ impl Plan {
         let is_taken = self.takes_passkey || follows_code || (is_step && is_stepped_up);
         let is_later = self.follows_password() || self.kind.follows_first_factor() || follows_code;
         is_taken && is_later && self.kind.has_browser()
+    }
+
+    /// Whether the login fails while its user's directory is disabled: it needs the password, or something replaces it.
+    pub(crate) fn needs_directory(&self, method: Method) -> bool {
+        self.asks_for_password() || self.is_proven_by_tls() || method == Method::Passkey
     }
 
     /// Whether wrong codes have locked this login.

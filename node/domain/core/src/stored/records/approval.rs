@@ -65,11 +65,7 @@ impl Approval {
 
     /// Whether this user may approve that user's logins now.
     pub(crate) fn admits(&self, state: &State, approver: &User, user: &User, now_ms: u64) -> bool {
-        self.names(state, approver, user)
-            && approver.enabled
-            && approver.is_active()
-            && !approver.locked_at(now_ms)
-            && !state.has_account_ended(approver, now_ms)
+        self.names(state, approver, user) && state.may_log_in(approver, now_ms) && !approver.locked_at(now_ms)
     }
 
     /// The same, whatever the state of the approver's account.

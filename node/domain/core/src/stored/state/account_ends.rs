@@ -6,13 +6,17 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeKind, Entry, FederationAct, MachineAct, Object, ReportKind},
+    audit::{ApprovalAct, ApprovalEntry, ChangeKind, Entry, FederationAct, MachineAct, Object, ReportKind},
     limits,
     stored::{
         records::{Role, User},
         state::{State, next_midnight_ms},
     },
-    values::{ids::UserId, outcome::Verdict},
+    values::{
+        ids::UserId,
+        level::LevelRule,
+        outcome::{Failure, Verdict},
+    },
 };
 
 /// What the leader does about an account that ends, the most urgent first. Times are ends, in ms since 1970.
@@ -29,6 +33,24 @@ pub enum EndStep {
 }
 
 impl State {
+    /// Why this account may not log in now, whatever is proven. The most lasting cause comes first.
+    pub fn account_bar(&self, user: &User, now_ms: u64) -> Option<Failure> {
+        if self.has_account_ended(user, now_ms) {
+            Some(Failure::AccountEnded)
+        } else if !user.enabled {
+            Some(Failure::UserDisabled)
+        } else if !user.is_active() {
+            Some(Failure::DisabledInDirectory)
+        } else {
+            None
+        }
+    }
+
+    /// Whether the account has no [bar](Self::account_bar).
+    pub fn may_log_in(&self, user: &User, now_ms: u64) -> bool {
+        self.account_bar(user, now_ms).is_none()
+    }
+
     /// From when the gate refuses the user, in ms since 1970.
     pub fn account_ends_ms(&self, user: &User) -> Option<u64> {
         let ends_ms = user.ends_ms.into_iter().chain(self.announced_idle_end_ms(user)).min();
@@ -42,7 +64,7 @@ impl State {
     /// The end of an account that still works, if it is close enough for a warning.
     pub fn upcoming_end_ms(&self, user: &User, now_ms: u64) -> Option<u64> {
         self.account_ends_ms(user)
-            .filter(|ends_ms| is_upcoming(*ends_ms, now_ms) && user.enabled && user.is_active())
+            .filter(|ends_ms| is_upcoming(*ends_ms, now_ms) && self.may_log_in(user, now_ms))
     }
 
     /// Whether this is the super admin whose account would end last, and therefore does not end.
@@ -102,7 +124,7 @@ impl State {
 
     /// Notes the use of an account that an audit record shows. A late report does not revive an account.
     pub(super) fn note_account_use(&mut self, entry: &Entry) {
-        let Some(id) = self.policy.idle_limit_ms.and_then(|_| user_served_by(entry)) else {
+        let Some(id) = self.policy.idle_limit_ms.and_then(|_| self.account_used_in(entry)) else {
             return;
         };
         let now_ms = self.stamp.ms;
@@ -111,6 +133,60 @@ impl State {
         if user.is_some_and(|user| is_new(user) && !self.has_account_ended(user, now_ms)) {
             self.restart_idle_period(id);
         }
+    }
+
+    /// The account that an audit record shows in use. There is no wildcard, so a new kind of record has to be decided.
+    fn account_used_in(&self, entry: &Entry) -> Option<UserId> {
+        use FederationAct::{AssertionIssued, TokensIssued, TokensRefreshed};
+        match entry {
+            Entry::Login(login) if login.verdict == Verdict::Accept => login.user,
+            Entry::Relayed(login) if login.verdict == Verdict::Accept => login.user,
+            Entry::Federation(it) if matches!(it.act, TokensIssued | TokensRefreshed | AssertionIssued) => it.user,
+            Entry::Machine(it) => match &it.act {
+                MachineAct::Reported(logon) if logon.how == ReportKind::Offline => logon.user,
+                MachineAct::Reported(_) | MachineAct::Enrolled(_) | MachineAct::Enforces(_) => None,
+            },
+            Entry::Changed(change) => match (change.kind, change.object) {
+                (ChangeKind::RedeemSignInLink, Object::User(user)) => Some(user),
+                _ => None,
+            },
+            Entry::Approval(step) => self.approver_in(step),
+            // Anyone can cause these for a user, or they are about no user.
+            Entry::Login(_)
+            | Entry::Relayed(_)
+            | Entry::Federation(_)
+            | Entry::RejectsSummarized(_)
+            | Entry::CodeQueued(_)
+            | Entry::MessageReported(_)
+            | Entry::PhoneAnswered(_)
+            | Entry::Founded { .. }
+            | Entry::JoinTokenIssued { .. }
+            | Entry::JoinTokenDeleted { .. }
+            | Entry::NodeAdmitted { .. }
+            | Entry::NodeMoved { .. }
+            | Entry::NodeRemoved { .. }
+            | Entry::Authority { .. }
+            | Entry::AuditPruned { .. }
+            | Entry::SuccessorAdmitted { .. }
+            | Entry::ReplacementCompleted { .. }
+            | Entry::Isolation(_)
+            | Entry::Maintained(_)
+            | Entry::Key { .. }
+            | Entry::BackupTaken { .. }
+            | Entry::LevelRaised { .. }
+            | Entry::TimeTurnedBack { .. }
+            | Entry::Restored(_) => None,
+        }
+    }
+
+    /// The approver who has answered in this step. The record has only the name.
+    fn approver_in(&self, step: &ApprovalEntry) -> Option<UserId> {
+        if !matches!(step.act, ApprovalAct::Answered { .. }) || !self.level().has(LevelRule::ApprovalIsUse) {
+            return None;
+        }
+        let (waiting, name) = (self.waiting_login(step.user, step.client)?, step.approvers.first()?);
+        let mut approvers = waiting.approvers.iter().map(|it| it.user);
+        approvers.find(|id| self.user(*id).is_some_and(|it| it.name.to_string() == **name))
     }
 
     pub(crate) fn restart_idle_period(&mut self, id: UserId) {
@@ -146,22 +222,4 @@ impl State {
 
 fn is_upcoming(ends_ms: u64, now_ms: u64) -> bool {
     (1..=limits::END_NOTICE_MS).contains(&ends_ms.saturating_sub(now_ms))
-}
-
-fn user_served_by(entry: &Entry) -> Option<UserId> {
-    use FederationAct::{AssertionIssued, TokensIssued, TokensRefreshed};
-    match entry {
-        Entry::Login(login) if login.verdict == Verdict::Accept => login.user,
-        Entry::Relayed(login) if login.verdict == Verdict::Accept => login.user,
-        Entry::Federation(it) if matches!(it.act, TokensIssued | TokensRefreshed | AssertionIssued) => it.user,
-        Entry::Machine(it) => match &it.act {
-            MachineAct::Reported(logon) if logon.how == ReportKind::Offline => logon.user,
-            _ => None,
-        },
-        Entry::Changed(change) => match (change.kind, change.object) {
-            (ChangeKind::RedeemSignInLink, Object::User(user)) => Some(user),
-            _ => None,
-        },
-        _ => None,
-    }
 }

@@ -46,7 +46,7 @@ impl State {
             None => user.password.is_some(),
             Some(origin) => origin.active && self.directory(origin.directory).is_some_and(|it| it.enabled),
         };
-        user.enabled && !self.has_account_ended(user, self.stamp.ms) && has_password && profile.includes(user)
+        self.may_log_in(user, self.stamp.ms) && has_password && profile.includes(user)
     }
 
     /// Whether the channel alone is enough. A lost or disabled token counts as a factor, or losing it would be a way
