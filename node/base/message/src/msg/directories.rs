@@ -79,4 +79,5 @@ messages! {
     filter_too_deep(max) = "it is nested deeper than {max} levels";
     filter_unbalanced() = "its parentheses are not balanced";
     filter_syntax_error(example) = "it has a syntax error; a valid example is {example}";
+    reference_restricts_last_members() = "its last members stay restricted until you confirm the change";
 }

@@ -85,4 +85,10 @@ messages! {
     tightening_unknown_computer_state() =
         "Computers will not connect while Active Directory hides a part of their account state, such as the expiry \
          date. Test the directory with a computer's name to see whether a permission is missing.";
+    tightening_emptied_groups() =
+        "If a directory's group in a rule or a wave loses all its members, they will stay restricted until you \
+         confirm that. Users who leave a wave after its deadline will keep that deadline.";
+    tightening_grace_period_ends() =
+        "After you delete or unassign a user's last token, the user will get no grace period and no invitation \
+         until you allow enrolment.";
 }

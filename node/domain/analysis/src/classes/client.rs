@@ -39,15 +39,6 @@ pub(crate) fn alike<'c, K: Ord>(
     groups.into_values().collect()
 }
 
-/// The applications that a login at this client can get.
-pub(crate) fn applications_of(state: &State, client: &Client) -> impl Iterator<Item = ApplicationId> {
-    let of_rules = state.rules_at(client).filter_map(|rule| match rule.then {
-        RuleAction::Application(id) => Some(id),
-        RuleAction::Refuse => None,
-    });
-    [client.application].into_iter().chain(of_rules)
-}
-
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct ClientProfile {
     application: ApplicationId,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_core::{
-    Channel, CodeKind, DirectoryId, Role, State, Strength, Token, TokenKind, User, UserId, method,
+    ApplicationId, Channel, CodeKind, DirectoryId, Role, State, Strength, Token, TokenKind, User, UserId, method,
     plan::{is_invited_again, may_choose_password},
 };
 
@@ -20,6 +20,9 @@ pub(super) struct UserProfile<'a> {
     tokens: Vec<TokenProfile<'a>>,
     /// Set if some of the user's groups are unknown. Then it also matters why each rule does not match.
     alone: Option<UserId>,
+    /// The emptied groups that still count for the user, by their places among all named groups.
+    unconfirmed: Vec<usize>,
+    missed_waves: Vec<(ApplicationId, Box<str>)>,
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
@@ -66,8 +69,18 @@ impl<'a> UserProfile<'a> {
             confirmed: [user.password_origin(), user.address_origin()].map(|it| it.opens(user, policy)),
             tokens,
             alone: origin.and_then(|origin| origin.groups_known_until).map(|_| user.id),
+            unconfirmed: unconfirmed_groups(state, user),
+            missed_waves: user.departures.iter().flat_map(|it| &it.waves).cloned().collect(),
         }
     }
+}
+
+fn unconfirmed_groups(state: &State, user: &User) -> Vec<usize> {
+    if user.departures.is_none() {
+        return Vec::new();
+    }
+    let lost = state.named_groups().enumerate().filter(|(_, it)| it.has_lost(user));
+    lost.map(|(place, _)| place).collect()
 }
 
 /// Whether any login depends on how strong the session was that enrolled a token.

@@ -3,7 +3,7 @@
 use crate::{
     command::{Command, open_console},
     commands::origins,
-    rules::{mapped_roles, renamed_users},
+    rules::{departures, mapped_roles, renamed_users},
     stored::{
         event::{AdminEvent, Event, evolve},
         state::State,
@@ -69,6 +69,7 @@ pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided,
         decided.events.extend(updates);
         let rules = renamed_users::review(state, &decided.events);
         decided.events.extend(rules);
+        departures::review(state, &mut decided.events, now_ms);
     }
     if state.level() >= Level::SECOND {
         name_actors(state, &mut decided.events);

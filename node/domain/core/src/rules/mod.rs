@@ -3,6 +3,7 @@
 //! Code belongs here if it answers a question about a state, for commands and the login conversation alike. This layer
 //! uses `values` and `stored`.
 
+pub(crate) mod departures;
 pub mod gate;
 pub(crate) mod mapped_roles;
 pub mod method;

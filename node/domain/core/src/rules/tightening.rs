@@ -77,6 +77,10 @@ pub enum Tightening {
     EarlierInvitations,
     /// Computers need an account state that can be read. Only a connection shows which are affected.
     UnknownComputerState,
+    /// The last members of an emptied group stay restricted, and so do users who leave a wave too late.
+    EmptiedGroups,
+    /// Deleting or unassigning a user's last token does not make the user a newcomer.
+    GracePeriodEnds,
 }
 
 /// Whom a [`Tightening`] affects.
@@ -114,6 +118,8 @@ impl Tightening {
             Self::CredentialOrigins => LevelRule::CredentialOrigins.level(),
             Self::QualifiedGroups | Self::BoundNames => LevelRule::BoundNames.level(),
             Self::UnknownComputerState => LevelRule::UnknownComputerState.level(),
+            Self::EmptiedGroups => LevelRule::EmptiedGroups.level(),
+            Self::GracePeriodEnds => LevelRule::GracePeriodEnds.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -162,6 +168,8 @@ impl Tightening {
             Self::UnknownAccountState => msg::tightening_unknown_account_state(),
             Self::EarlierInvitations => msg::tightening_earlier_invitations(),
             Self::UnknownComputerState => msg::tightening_unknown_computer_state(),
+            Self::EmptiedGroups => msg::tightening_emptied_groups(),
+            Self::GracePeriodEnds => msg::tightening_grace_period_ends(),
         }
     }
 
@@ -172,7 +180,7 @@ impl Tightening {
                 let is_too_strict = |it: &Application| it.asks_for_code() && !it.takes_upstream_code();
                 let has_upstream = |client: &Client| client.radius().migration_upstream.is_some();
                 Affected::clients(state, |it| {
-                    has_upstream(it) && applications(state, it).any(is_too_strict)
+                    has_upstream(it) && state.applications_at(it).any(is_too_strict)
                 })
                 .with_users(state, |user| has_never_enrolled(state, user))
             }
@@ -252,7 +260,7 @@ impl Tightening {
                     None => it.enrolment == Enrolment::ByPassword,
                 };
                 Affected::clients(state, |client| {
-                    is_changed && applications(state, client).any(|it| enrols(client, it))
+                    is_changed && state.applications_at(client).any(|it| enrols(client, it))
                 })
                 .with_users(state, |user| is_newcomer(state, user))
             }
@@ -261,19 +269,19 @@ impl Tightening {
                 let mut methods = client.radius().methods.iter();
                 client.can_prompt()
                     && methods.any(|it| !it.has_prompts() && *it != RadiusMethod::EapTls)
-                    && applications(state, client).any(is_enforced)
+                    && state.applications_at(client).any(is_enforced)
             }),
             Self::RenewalAfterFactors => Affected::clients(state, |client| {
                 state.directories().any(|it| it.enabled)
                     && client.can_prompt()
                     && !client.checks_password()
-                    && applications(state, client).any(|it| it.asks_for_password())
+                    && state.applications_at(client).any(|it| it.asks_for_password())
             })
             .with_users(state, |user| user.origin.is_some() && !is_newcomer(state, user)),
             Self::RequiredMfaEnrols => {
                 let is_changed =
                     |it: &Application| it.enrolment != Enrolment::Off && it.passthru_until_ms > Some(state.stamp().ms);
-                Affected::clients(state, |client| applications(state, client).any(is_changed))
+                Affected::clients(state, |client| state.applications_at(client).any(is_changed))
                     .only_users(state, |user| {
                         user.needs_mfa(state.policy()) && has_never_enrolled(state, user)
                     })
@@ -285,12 +293,12 @@ impl Tightening {
                 };
                 let is_spare = |token: &Token| SPARE.contains(token.kind.code_kind());
                 Affected::clients(state, |client| {
-                    state.portal_of(client.id).is_some() && applications(state, client).any(is_changed)
+                    state.portal_of(client.id).is_some() && state.applications_at(client).any(is_changed)
                 })
                 .with_users(state, |user| state.tokens_of(user.id).any(|token| is_spare(token)))
             }
             Self::SingleApproval => Affected::clients(state, |client| {
-                client.federation.is_some() && applications(state, client).any(|it| it.approval.is_some())
+                client.federation.is_some() && state.applications_at(client).any(|it| it.approval.is_some())
             }),
             Self::OuterName => Affected::clients(state, |client| client.radius().methods.iter().any(|it| it.is_eap())),
             Self::DeltaLists => Affected::clients(state, |client| downloads_lists(state, client)),
@@ -305,7 +313,7 @@ impl Tightening {
                 client.oidc().is_some_and(|oidc| oidc.device_flow)
                     && (state.has_place_rules()
                         || portal.is_some_and(|it| it.geo_profile.is_some())
-                        || applications(state, client).any(|it| it.risk.is_some()))
+                        || state.applications_at(client).any(|it| it.risk.is_some()))
             }),
             Self::ClientTokenNetworks => Affected::clients(state, |client| {
                 client.oidc().is_some_and(|oidc| oidc.client_credentials)
@@ -315,7 +323,7 @@ impl Tightening {
                 let takes_static =
                     |it: &Application| all_codes(it).iter().any(|kinds| kinds.contains(CodeKind::Static));
                 Affected::clients(state, |it| {
-                    (is_told_strength(it) || it.machines.is_some()) && applications(state, it).any(takes_static)
+                    (is_told_strength(it) || it.machines.is_some()) && state.applications_at(it).any(takes_static)
                 })
                 .only_users(state, |user| {
                     state
@@ -327,13 +335,22 @@ impl Tightening {
                 let may_waive = client.checks_password() || !client.entrance.trusted.is_empty();
                 let has_only_codes =
                     |it: &Application| all_codes(it).len() > 1 && (may_waive || !it.asks_for_password());
-                is_told_strength(client) && applications(state, client).any(has_only_codes)
+                is_told_strength(client) && state.applications_at(client).any(has_only_codes)
             }),
             Self::BindingDemands => Affected::clients(state, is_told_strength),
             Self::OfflineRules => Affected::clients(state, |client| {
                 client.machines.is_some_and(|it| it.allows_offline()) && state.rules_at(client).next().is_some()
             }),
             Self::UnknownComputerState => Affected::clients(state, |it| it.radius().computer_directory.is_some()),
+            Self::EmptiedGroups => Affected::clients(state, |client| {
+                let has_group_rule = state.rules_at(client).any(|it| !it.when.groups.is_empty());
+                (has_group_rule && state.directories().next().is_some())
+                    || state.applications_at(client).any(|it| !it.waves().is_empty())
+            }),
+            Self::GracePeriodEnds => Affected::clients(state, |client| {
+                let serves_newcomers = |it: &Application| it.has_grace_period() || it.enrolment != Enrolment::Off;
+                state.portal_of(client.id).is_some() || state.applications_at(client).any(serves_newcomers)
+            }),
         }
     }
 }
@@ -416,16 +433,4 @@ fn all_codes(application: &Application) -> Vec<CodeKinds> {
     let mut codes = application.codes();
     codes.extend(application.risk.iter().flat_map(|risk| &risk.extra_codes));
     codes
-}
-
-/// The applications that a login at this client can get.
-fn applications<'a>(state: &'a State, client: &'a Client) -> impl Iterator<Item = &'a Application> {
-    let rules = state.rules_at(client);
-    let chosen = rules.filter_map(|rule| match rule.then {
-        RuleAction::Application(id) => Some(id),
-        RuleAction::Refuse => None,
-    });
-    chosen
-        .chain([client.application])
-        .filter_map(|id| Some(&**state.application(id)?))
 }

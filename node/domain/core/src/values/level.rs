@@ -179,6 +179,10 @@ pub enum LevelRule {
     ApprovalIsUse,
     /// A computer cannot connect while its directory hides any part of its account state.
     UnknownComputerState,
+    /// The last members of an emptied group, and users who leave a wave after its deadline, stay restricted.
+    EmptiedGroups,
+    /// A user whose last token is deleted or unassigned is no newcomer.
+    GracePeriodEnds,
 }
 
 impl LevelRule {
@@ -234,6 +238,8 @@ impl LevelRule {
             Self::DailyLimits => Level::SIXTH,
             Self::ApprovalIsUse => Level::SIXTH,
             Self::UnknownComputerState => Level::SIXTH,
+            Self::EmptiedGroups => Level::SIXTH,
+            Self::GracePeriodEnds => Level::SIXTH,
         }
     }
 }

@@ -28,11 +28,9 @@ impl UserDirectories {
         let rules = state.rules().filter(|it| it.enabled && uses(&it.when.groups));
         let replies = state.reply_rules().filter(|it| it.enabled && uses(&it.when.groups));
         let applications = state.applications().filter(|it| {
-            it.enabled
-                && it
-                    .approval
-                    .as_ref()
-                    .is_some_and(|approval| uses(approval.group.as_slice()))
+            let has_approvers = it.approval.as_ref().is_some_and(|it| uses(it.group.as_slice()));
+            let has_waves = it.waves().iter().any(|wave| may_be_in(&state, directory, &wave.group));
+            it.enabled && (has_approvers || has_waves)
         });
         let clients = state.clients().filter(|it| {
             let is_mapped = it.attribute_rules().iter().any(|rule| uses(rule.if_group.as_slice()));

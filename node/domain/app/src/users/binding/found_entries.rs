@@ -51,7 +51,7 @@ impl FoundEntries {
 
     /// The binding of a name after this lookup.
     pub(super) fn binding(&self, state: &State, object: Object, wanted: &Group, previous: Option<&Binding>) -> Binding {
-        let is_refusal = state.is_refusal(object);
+        let counts_members = state.may_restrict(object, wanted);
         // Only rules and waves restrict the members of a possible successor. Other objects need not tell a new group
         // from a renamed one, which is impossible once logins have stored all of its members.
         let restricts = matches!(object, Object::Rule(_) | Object::Application(_));
@@ -76,7 +76,7 @@ impl FoundEntries {
             BoundEntry {
                 presence,
                 tie: if restricts { entry.tie } else { EntryTie::Unrelated },
-                members: if is_refusal {
+                members: if counts_members {
                     entry.members
                 } else {
                     EntryMembers::Unseen
@@ -95,7 +95,16 @@ impl FoundEntries {
                 .any(|own| own.id == it.id && !own.unique_id.is_empty())
         };
         found.retain(|it| !it.unique_id.is_empty() || !was_listed(it));
-        binding.updated(&found, previous.is_none())
+        let mut binding = binding.updated(&found, previous.is_none());
+        if binding.emptied_ms.is_some() && !self.has_unconfirmed_members(state, wanted) {
+            binding.emptied_ms = None;
+        }
+        binding
+    }
+
+    /// False once the directory shows all of an emptied group's last members again.
+    fn has_unconfirmed_members(&self, state: &State, wanted: &Group) -> bool {
+        state.people_of(self.directory).any(|user| wanted.has_lost(user))
     }
 
     /// The first entry with an ID or in a place counts. A later one shows only that the first was renamed.

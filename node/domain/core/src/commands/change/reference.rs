@@ -11,7 +11,7 @@ use crate::{
         configured::{ConfiguredKind, ConfiguredRecord, Settings},
         event::Event,
         permissions::Permission,
-        records::Role,
+        records::{Binding, Role},
         references,
         state::State,
     },
@@ -52,7 +52,15 @@ impl Decide for ConfirmReference {
         let mut all = references::findings(state).into_iter();
         let finding = all.find(|it| it.object == self.object && it.can_be_confirmed() && it.digest() == self.finding);
         let finding = finding.ok_or(Refusal::Conflict)?;
-        let binding = finding.binding.confirmed().ok_or(Refusal::Conflict)?;
+        let mut binding = finding.binding.confirmed();
+        // A group that is gone has no successor to confirm, but its last members can be released.
+        if binding.is_none() && finding.binding.emptied_ms.is_some() {
+            binding = Some(Binding {
+                emptied_ms: None,
+                ..finding.binding.clone()
+            });
+        }
+        let binding = binding.ok_or(Refusal::Conflict)?;
         record.with_name(finding.kind, finding.name, |it| {
             it.set_binding(binding.directory, Some(binding.clone()))
         });

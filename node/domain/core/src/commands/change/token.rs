@@ -502,7 +502,20 @@ fn previous_owner(state: &State, token: &Token, revision: Revision) -> Option<Us
     let mut user = state.user(token.user)?.revised(revision);
     user.tokens = user.tokens.iter().copied().filter(|id| *id != token.id).collect();
     user.void_accepts();
+    // Otherwise the password would be enough again: in a grace period, and to enrol a token.
+    if state.level().has(LevelRule::GracePeriodEnds) && is_last_factor(state, token) {
+        user.had_factor = true;
+    }
     Some(user)
+}
+
+/// Whether the token has ended a grace period that its user's other tokens do not end.
+fn is_last_factor(state: &State, token: &Token) -> bool {
+    let mut others = state.tokens_of(token.user).filter(|other| other.id != token.id);
+    match token.kind {
+        TokenKind::Passkey => !others.any(|other| other.kind == TokenKind::Passkey || other.ends_grace_period()),
+        _ => token.ends_grace_period() && !others.any(|other| other.ends_grace_period()),
+    }
 }
 
 /// Gives the token to this user or returns it to stock.

@@ -144,7 +144,7 @@ pub struct SetPin {
     pub pin: Option<Pin>,
 }
 
-/// Clears [`User::had_factor`], so that a user without tokens can enrol as a newcomer again.
+/// Clears [`User::had_factor`] and missed waves, so that a user without tokens is a newcomer again.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct AllowEnrolment {
     #[n(0)]
@@ -286,6 +286,7 @@ impl Decide for AllowEnrolment {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let mut user = revised_user(state, self.user, self.expected, revision)?;
         user.had_factor = false;
+        user.edit_departures(|it| it.waves.clear());
         Ok(saved(user))
     }
 

@@ -5,7 +5,7 @@
 //! add to what the login would be asked for without it. That includes a rule that names only labels, which any admin
 //! can write.
 //!
-//! A rule whose group was recreated can likewise only add, until an administrator confirms the new group.
+//! A rule whose group was recreated or emptied can likewise only add, until an administrator confirms that.
 
 use std::sync::Arc;
 
@@ -39,7 +39,7 @@ pub(super) fn choose<'a>(
     let mut matches = |rule: &&Arc<Rule>| {
         let mismatch = matching::mismatch(rule, context, state.level());
         passed.extend(mismatch.map(|mismatch| (rule.id, mismatch)));
-        if mismatch == Some(Mismatch::Group) && matching::is_in_successor(rule, context) {
+        if mismatch == Some(Mismatch::Group) && matching::is_unconfirmed_member(rule, context) {
             unconfirmed.push(Arc::clone(*rule));
         }
         mismatch.is_none()

@@ -160,8 +160,8 @@ impl Application {
         own.min_by_key(|it| it.until_ms)
     }
 
-    /// The earliest date among the user's waves, or else that of everyone else. A wave that the user only may be in
-    /// can shorten the grace period, but neither lengthen it nor give one.
+    /// The earliest date among the user's waves, or else that of everyone else. A wave that the user only may be in,
+    /// or has left after its deadline, can shorten the grace period, but neither lengthen it nor give one.
     pub(super) fn deadline_by_groups(&self, user: &User) -> Option<Deadline> {
         let own = self.wave_of(user).map(|it| Deadline::At(it.until_ms));
         let certain = own.or(self.others_deadline())?;
@@ -170,7 +170,7 @@ impl Application {
         let possible = self
             .waves()
             .iter()
-            .filter(|it| is_unknown || may_be_in_any(user, [&it.group]));
+            .filter(|it| is_unknown || may_be_in_any(user, [&it.group]) || user.has_missed(self, it));
         Some(possible.map(|it| Deadline::At(it.until_ms)).fold(certain, Ord::min))
     }
 }

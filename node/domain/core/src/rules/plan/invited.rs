@@ -1,4 +1,4 @@
-//! When a login asks for an invitation.
+//! Who has yet to enrol, and when a login asks for an invitation.
 //!
 //! A password alone never enrols a user who has lost a token, or was given a temporary code. A portal accepts their
 //! registration code after the password, next to the codes that it would accept anyway.
@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::{
     method,
-    plan::{LoginContext, Plan, has_passkey, is_newcomer},
+    plan::{LoginContext, Plan},
     stored::{
         configured::{ApplicationSettings, Enrolment},
         records::{Channel, CodeKinds, Invitation, Pins, Role, Standing, Token, TokenKind, User},
@@ -16,14 +16,32 @@ use crate::{
     values::level::{Level, LevelRule},
 };
 
-/// Like [`super::has_never_enrolled`], except that temporary codes do not count as tokens.
+/// Whether a user has never had a token that ends the grace period. Temporary codes and passkeys do not.
 pub fn needs_first_token(state: &State, user: &User) -> bool {
-    !user.had_factor
-        && state.tokens_of(user.id).all(|token| match token.kind {
-            TokenKind::Registration | TokenKind::Passkey => true,
-            TokenKind::Temporary { .. } if state.level().has(LevelRule::TemporaryCodeIsNoToken) => true,
-            _ => token.standing == Standing::Unverified,
-        })
+    if user.had_factor || state.tokens_of(user.id).any(|token| token.ends_grace_period()) {
+        return false;
+    }
+    state.level().has(LevelRule::TemporaryCodeIsNoToken) || !has_temporary_code(state, user)
+}
+
+/// The same, for a user who has no temporary code either.
+pub fn has_never_enrolled(state: &State, user: &User) -> bool {
+    needs_first_token(state, user) && !has_temporary_code(state, user)
+}
+
+/// Whether a user has never had anything in use besides a password: no token, no address for codes, no passkey.
+pub fn is_newcomer(state: &State, user: &User) -> bool {
+    has_never_enrolled(state, user) && !has_passkey(state, user)
+}
+
+pub(super) fn has_passkey(state: &State, user: &User) -> bool {
+    state.tokens_of(user.id).any(|token| token.kind == TokenKind::Passkey)
+}
+
+/// It may have expired.
+fn has_temporary_code(state: &State, user: &User) -> bool {
+    let mut tokens = state.tokens_of(user.id);
+    tokens.any(|token| matches!(token.kind, TokenKind::Temporary { .. }) && token.standing != Standing::Unverified)
 }
 
 /// Whether a user who is not a newcomer has a registration code that leads to a token. The code may have expired.

@@ -82,10 +82,14 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
     (!is_member).then_some(Mismatch::Group)
 }
 
-/// Whether the user may be in an unconfirmed successor of one of the rule's groups.
-pub(super) fn is_in_successor(rule: &Rule, context: &LoginContext<'_>) -> bool {
-    let bound = rule.when.groups.iter().filter(|it| it.is_bound());
-    context.user.is_some_and(|user| may_be_in_any(user, bound))
+/// Whether the user may be in an unconfirmed successor of one of the rule's groups, or among an emptied one's last
+/// members.
+pub(super) fn is_unconfirmed_member(rule: &Rule, context: &LoginContext<'_>) -> bool {
+    let Some(user) = context.user else {
+        return false;
+    };
+    let mut groups = rule.when.groups.iter();
+    groups.any(|group| (group.is_bound() && group.may_have(user)) || group.has_lost(user))
 }
 
 /// Whether a name matches the pattern of a rule.

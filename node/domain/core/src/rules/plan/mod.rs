@@ -49,14 +49,13 @@ mod waivers;
 
 use std::sync::Arc;
 
-use self::demands::Demands;
 pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
     deadline::{GracePlanner, deadline_ms, is_extension},
     demands::PerFactor,
     first_password::{gives_first_password, may_choose_password},
-    invited::{is_invited_again, needs_first_token},
+    invited::{has_never_enrolled, is_invited_again, is_newcomer, needs_first_token},
     link::can_be_asked,
     matching::{Mismatch, is_named_like},
     on_request::{RequiredCode, Shortfall},
@@ -66,13 +65,14 @@ pub use self::{
     sso::Inherited,
     table::{Covered, Source, covers},
 };
+use self::{demands::Demands, invited::has_passkey};
 pub use crate::stored::records::{PlanSummary, Waiver, groups_of, is_in_any, memberships, possible_memberships};
 use crate::{
     machine::MachineId,
     risk::RiskAction,
     stored::{
         configured::{Application, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId, UpstreamId},
-        records::{ClientKind, Deadline, PasskeyPolicy, Standing, TokenKind, User},
+        records::{ClientKind, Deadline, PasskeyPolicy},
         state::State,
     },
     values::{
@@ -227,22 +227,4 @@ fn undecided(state: &State, passed: &[(RuleId, Mismatch)], context: &LoginContex
     rules
         .any(|rule| rule.revision > known_until)
         .then_some(Refused::TooManyGroups)
-}
-
-/// Whether a user has no token with codes: only unverified ones, registration codes and passkeys. A token that is lost,
-/// or that a directory has removed, still counts, or losing it would be a way around it. A deleted one does not.
-pub fn has_never_enrolled(state: &State, user: &User) -> bool {
-    !user.had_factor
-        && state.tokens_of(user.id).all(|token| {
-            token.standing == Standing::Unverified || matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
-        })
-}
-
-/// Whether a user has never had anything in use besides a password: no token, no address for codes, no passkey.
-pub fn is_newcomer(state: &State, user: &User) -> bool {
-    has_never_enrolled(state, user) && !has_passkey(state, user)
-}
-
-fn has_passkey(state: &State, user: &User) -> bool {
-    state.tokens_of(user.id).any(|token| token.kind == TokenKind::Passkey)
 }

@@ -234,7 +234,7 @@ macro_rules! kinds {
         }
 
         impl Object {
-            fn kind_and_number(self) -> Option<(ConfiguredKind, u64)> {
+            pub(crate) fn kind_and_number(self) -> Option<(ConfiguredKind, u64)> {
                 match self {
                     $(Self::$kind(id) => Some((ConfiguredKind::$kind, id.0)),)*
                     _ => None,

@@ -144,6 +144,16 @@ impl State {
         let rules = self.rules().map(|rule| &**rule);
         rules.filter(move |rule| rule.enabled && rule.when.covers(client))
     }
+
+    /// The applications that a login at this client can get. Some may be repeated.
+    pub fn applications_at<'a>(&'a self, client: &Client) -> impl Iterator<Item = &'a Application> {
+        let chosen = self.rules_at(client).filter_map(|rule| match rule.then {
+            RuleAction::Application(id) => Some(id),
+            RuleAction::Refuse => None,
+        });
+        let all = [client.application].into_iter().chain(chosen);
+        all.filter_map(|id| Some(&**self.application(id)?))
+    }
 }
 
 /// Conditions, all of which must hold. An empty condition holds for every login.

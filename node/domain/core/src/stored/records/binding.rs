@@ -26,6 +26,9 @@ pub struct Binding {
     /// Whether the last lookup found an entry without a readable unique ID.
     #[n(3)]
     pub lacks_ids: bool,
+    /// When a restricting group lost its last member, in ms since 1970, until an administrator confirms that.
+    #[n(4)]
+    pub emptied_ms: Option<u64>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
@@ -52,11 +55,11 @@ pub struct BoundEntry {
     pub members: EntryMembers,
 }
 
-/// Whether active users are in a refused group. A group whose members are hidden looks like an empty one.
+/// Whether active users are in a restricting group. A group whose members are hidden looks like an empty one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 #[cbor(index_only)]
 pub enum EntryMembers {
-    /// None since the name was saved or confirmed, or the name is not in a refusal.
+    /// None since the name was saved or confirmed, or the name restricts no one.
     #[default]
     #[n(0)]
     Unseen,
@@ -114,6 +117,7 @@ impl Binding {
             is_exact,
             entries: Vec::new(),
             lacks_ids: false,
+            emptied_ms: None,
         }
     }
 
@@ -197,6 +201,7 @@ impl Binding {
         });
         Some(Binding {
             entries: entries.collect(),
+            emptied_ms: None,
             ..*self
         })
     }

@@ -90,6 +90,11 @@ impl Group {
         }
     }
 
+    /// Whether it [may mean](Group::may_mean) one of the groups that the user is in now.
+    pub(crate) fn may_have(&self, user: &User) -> bool {
+        possible_memberships(user).any(|(group, directory)| self.may_mean(group, directory))
+    }
+
     /// Whether a group has this name now, whatever the name is bound to.
     pub fn names(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
         let (entry, scope) = (self.entry(), self.keys.as_ref().and_then(|keys| keys.directory));
@@ -318,10 +323,10 @@ pub fn is_in_any(user: &User, groups: &[Group]) -> bool {
     memberships(user).any(|(group, directory)| groups.iter().any(|wanted| wanted.means(group, directory)))
 }
 
-/// The same for a refusal; see [`Group::may_mean`].
+/// The same for a restriction; see [`Group::may_mean`] and [`Group::has_lost`].
 pub fn may_be_in_any<'a>(user: &User, groups: impl IntoIterator<Item = &'a Group>) -> bool {
     let mut groups = groups.into_iter();
-    groups.any(|wanted| possible_memberships(user).any(|(group, directory)| wanted.may_mean(group, directory)))
+    groups.any(|wanted| wanted.may_have(user) || wanted.has_lost(user))
 }
 
 #[cfg(test)]

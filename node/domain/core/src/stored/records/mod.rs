@@ -16,6 +16,7 @@ mod code_kind;
 mod configuration_item;
 mod console;
 mod credential_origin;
+mod departures;
 mod device;
 mod entrance;
 mod entry_name;
@@ -74,6 +75,7 @@ pub use self::{
     configuration_item::Item,
     console::ConsoleSettings,
     credential_origin::{CredentialOrigin, Issuer, OriginDetails, StaffRank},
+    departures::Departures,
     device::{Browser, Device, DeviceClaim, DeviceDigest},
     entrance::{Domain, Entrance, FactorKind, Trusted},
     entry_name::{EntryName, NameKind},

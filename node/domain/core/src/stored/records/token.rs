@@ -467,6 +467,16 @@ impl Token {
         )
     }
 
+    /// Whether its user is asked for a code at every client from now on. A lost one counts, or losing it would be a way
+    /// around it. A passkey counts only where it can be used.
+    pub fn ends_grace_period(&self) -> bool {
+        self.standing != Standing::Unverified
+            && !matches!(
+                self.kind,
+                TokenKind::Registration | TokenKind::Temporary { .. } | TokenKind::Passkey
+            )
+    }
+
     /// Whether it can prove who is calling the helpdesk.
     pub fn identifies_at(&self, now_ms: u64) -> bool {
         self.is_personal() && self.active_at(now_ms)

@@ -89,7 +89,7 @@ pub struct User {
     /// Whether the local password is still checked by another product's hash. This ends when it is right for the first
     /// time.
     pub foreign_password: bool,
-    /// Whether a directory, a deletion or a restore has taken a token from the user, who is therefore no newcomer.
+    /// Whether the user has had a token that is gone now, and is therefore no newcomer.
     pub had_factor: bool,
     /// See [`User::password_origin`].
     pub password_issuer: Option<super::Issuer>,
@@ -152,6 +152,8 @@ pub struct RareUserFields {
     pub announced_idle_end_ms: Option<u64>,
     /// See [`User::address_origin`].
     pub address_confirmed_for: Option<Box<super::StaffRank>>,
+    /// The restricting groups that the user has left; none if there are none.
+    pub departures: Option<Box<super::Departures>>,
 }
 
 with_rare_fields! {
@@ -201,6 +203,7 @@ with_rare_fields! {
         40: idle_since_ms,
         41: announced_idle_end_ms,
         42: deadline_notes,
+        43: departures,
     }
 }
 

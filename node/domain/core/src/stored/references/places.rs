@@ -6,7 +6,7 @@ use std::{collections::BTreeSet, iter::repeat, sync::Arc};
 use crate::{
     audit::Object,
     stored::{
-        configured::{ConfiguredRecord, DirectoryId, RuleAction},
+        configured::{ApplicationId, ConfiguredKind, ConfiguredRecord, DirectoryId, RuleAction},
         event::Event,
         records::{EntryName, EntryTie, Group, NameKind},
         state::State,
@@ -89,6 +89,48 @@ impl State {
         entries
             .filter(|it| it.tie != EntryTie::Unrelated && !it.unique_id.is_empty())
             .map(|it| &*it.unique_id)
+    }
+
+    /// Whether a member of this group can be worse off because the object names it. There is no wildcard, so a new kind
+    /// of object has to be decided.
+    pub fn may_restrict(&self, object: Object, group: &Group) -> bool {
+        if !self.level().has(LevelRule::EmptiedGroups) {
+            return self.is_refusal(object);
+        }
+        let Some((kind, id)) = object.kind_and_number() else {
+            return false;
+        };
+        match kind {
+            // The application that it chooses may be stronger than the alternative.
+            ConfiguredKind::Rule => true,
+            ConfiguredKind::Application => {
+                let application = self.application(ApplicationId(id));
+                application.is_some_and(|it| it.waves().iter().any(|wave| wave.group.eq_ignore_ascii_case(group)))
+            }
+            // Their groups only grant something.
+            ConfiguredKind::Client
+            | ConfiguredKind::Directory
+            | ConfiguredKind::ReplyRule
+            | ConfiguredKind::Scope
+            | ConfiguredKind::RoleMapping => false,
+            // These name no groups.
+            ConfiguredKind::Gateway
+            | ConfiguredKind::Captcha
+            | ConfiguredKind::ResetProfile
+            | ConfiguredKind::Portal
+            | ConfiguredKind::GeoProfile
+            | ConfiguredKind::SyslogProfile
+            | ConfiguredKind::SigningKey
+            | ConfiguredKind::OauthClient
+            | ConfiguredKind::RiskPolicy
+            | ConfiguredKind::AddressSource
+            | ConfiguredKind::TlsProfile
+            | ConfiguredKind::Upstream
+            | ConfiguredKind::AlertRule
+            | ConfiguredKind::AlertReceiver
+            | ConfiguredKind::SyslogServer
+            | ConfiguredKind::AttestationSource => false,
+        }
     }
 
     /// Whether the object is a rule that refuses logins.

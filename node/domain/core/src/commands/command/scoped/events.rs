@@ -179,6 +179,7 @@ impl ScopeGuard {
             ldap_guesses: _,
             uninvited_since_ms: _,
             deadline_notes: _,
+            departures: _,
         } = &**user;
         self.reach(draft, *id)?;
         let previous = draft.user(*id).map(|previous| &**previous);
