@@ -22,6 +22,9 @@ pub fn user(user: &ExportedUser) -> ImportedUser {
         password: user.password_hash.as_ref().and_then(password_hash),
         enabled: user.enabled,
         ends_s: user.ends_ms.and_then(|ends_ms| i64::try_from(ends_ms / 1_000).ok()),
+        mfa_required: user.mfa_required,
+        mail_self_enrolled: user.mail_self_enrolled,
+        mobile_self_enrolled: user.mobile_self_enrolled,
         ..ImportedUser::named(name)
     }
 }

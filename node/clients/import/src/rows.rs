@@ -88,6 +88,9 @@ fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut
         ends_ms: user
             .ends_s
             .map(|ends_s| u64::try_from(ends_s).unwrap_or(0).saturating_mul(1_000)),
+        mfa_required: user.mfa_required,
+        mail_self_enrolled: user.mail_self_enrolled,
+        mobile_self_enrolled: user.mobile_self_enrolled,
         foreign_hash,
     };
     let mobile_is_taken = row.sms.is_some() || row.voice.is_some();

@@ -7,7 +7,10 @@ use quorate_core::{
     plan::{LoginContext, Plan, Refused, Shortfall, Waiver, plan},
 };
 
-use crate::readiness::{self, Assessor, Checks, Credentials, Holdings, Obstacle};
+use crate::{
+    readiness::{self, Assessor, Checks, Credentials, Holdings, Obstacle},
+    strength,
+};
 
 pub struct Explanation {
     pub plan: Plan,
@@ -16,6 +19,8 @@ pub struct Explanation {
     pub rejections: Vec<Rejection>,
     /// Why the login is not stepped up to the requested strength.
     pub shortfall: Option<Shortfall>,
+    /// The most that the user's tokens can prove in this login; none if it fails.
+    pub strength: Option<Strength>,
 }
 
 /// Why a login fails whatever its user enters.
@@ -69,7 +74,9 @@ impl Assessor<'_> {
         let has = context
             .user
             .map(|user| self.current(context.client, &plan, user, Checks::All));
+        let admitted = has.as_ref().filter(|_| rejections.is_empty());
         Some(Explanation {
+            strength: admitted.and_then(|has| strength::highest(&plan, has, context.now_ms)),
             factors: factors(&plan, has.as_ref()),
             shortfall: context.requested.and_then(|requested| shortfall(&plan, requested)),
             plan,

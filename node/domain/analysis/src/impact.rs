@@ -4,8 +4,6 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use quorate_core::{Change, Client, ClientId, ConfiguredKind, Policy, State, User, UserId};
 
-use crate::classes::applications_of;
-
 /// The logins of some users at some clients.
 #[derive(Default)]
 pub(crate) struct Impact {
@@ -114,7 +112,7 @@ fn changed_clients(before: &State, after: &State) -> Option<BTreeSet<ClientId>> 
         let applications = one.applications().filter(|it| other.application(it.id) != Some(*it));
         let applications = BTreeSet::from_iter(applications.map(|it| it.id));
         let uses_one =
-            |client| !applications.is_empty() && applications_of(one, client).any(|id| applications.contains(&id));
+            |client| !applications.is_empty() && one.applications_at(client).any(|it| applications.contains(&it.id));
         let clients = one
             .clients()
             .filter(|it| other.client(it.id) != Some(*it) || uses_one(it));

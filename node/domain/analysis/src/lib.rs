@@ -25,5 +25,6 @@ pub mod lockout;
 pub mod readiness;
 pub mod risk_replay;
 pub mod rollout;
+mod strength;
 pub mod weakest;
 pub mod what_if;

@@ -11,7 +11,7 @@ use quorate_core::{
 };
 
 use crate::{
-    classes::{Census, Class, Places, alike, applications_of},
+    classes::{Census, Class, Places, alike},
     readiness,
 };
 
@@ -240,8 +240,8 @@ impl<'a> Survey<'a> {
 
 /// One of each class of the clients that can have a grace period.
 fn distinct_clients(state: &State) -> Vec<&Arc<Client>> {
-    let has_grace_period = |id: ApplicationId| state.application(id).is_some_and(|it| it.has_grace_period());
-    let clients = readiness::clients(state).filter(|client| applications_of(state, client).any(has_grace_period));
+    let clients =
+        readiness::clients(state).filter(|client| state.applications_at(client).any(|it| it.has_grace_period()));
     let classes = alike(&[state], clients, |_, _| ());
     classes.iter().map(|class| class[0]).collect()
 }

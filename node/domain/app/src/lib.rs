@@ -7,7 +7,7 @@
 //! | [`limits`] | Every limit, with its reason. |
 //! | `ports` | Traits for everything outside, such as [`Replica`]. `boot` binds them; tests use a state in memory. |
 //! | `cluster` | What keeps a node serving: time, isolation, detours, draining and background jobs. |
-//! | `clients` | Senders of requests: their secrets, certificates and addresses, what they send, and the errors they get. |
+//! | `clients` | Senders of requests: their secrets, certificates and addresses, and what they send. |
 //! | `users` | Names, directory entries, passwords, passkeys, phones, and messages to users. |
 //! | `audit` | Reading, counting, verifying and pruning the audit log, starting at [`AuditReader`]. |
 //! | `authenticate` | One login: [`Authenticator`] performs the steps of `core`, and proposes the verdict. |
@@ -45,7 +45,6 @@ pub use self::audit::{
 pub use self::authenticate::*;
 pub use self::clients::accounting::Accounting;
 pub use self::clients::client_secrets::{Candidate, ClientSecrets, Secrets};
-pub use self::clients::error::{AdminError, Referrers};
 pub use self::clients::fields::{Draft, FieldErrors};
 pub use self::clients::geography::{
     AddressFiles, AddressReport, AddressStore, CopyVersion, Coverage, GeoFile, Geography, SourceReport, Summary,

@@ -93,7 +93,7 @@ pub use self::{
             SsoSession, SsoUse, StaffRank, Standing, StartedLogin, Station, TextPurpose, Token, TokenKind, Trust,
             Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin, is_multi_factor, site_of,
         },
-        records::{Deadline, DeadlineNotes, DeadlineWarning, Departures, Rollout, Strength, Wave},
+        records::{Deadline, DeadlineNotes, DeadlineWarning, Departures, Purpose, Rollout, Strength, Wave, Weakness},
         state::{
             CredentialRef, CredentialStatus, DamagedImage, DecodedRow, EndStep, Identifier, ListedCredential,
             ScopeFilter, SealedPlace, State, StateBuilder, TimeJump,

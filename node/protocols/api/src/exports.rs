@@ -47,6 +47,15 @@ pub struct ExportedUser {
     pub enabled: bool,
     /// The end date, in milliseconds since 1970.
     pub ends_ms: Option<u64>,
+    /// Whether the user needs more than one factor to log in.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mfa_required: bool,
+    /// Whether the user entered the email address after a login with only the password.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mail_self_enrolled: bool,
+    /// The same for the phone number.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mobile_self_enrolled: bool,
     pub password_hash: Option<Argon2idHash>,
     /// Whether the local password is still verified by the hash of another product. That hash is not exported, because
     /// no other product could verify it.

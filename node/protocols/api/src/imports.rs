@@ -89,6 +89,15 @@ pub struct ImportedUser {
     pub disabled: bool,
     /// The end date, in milliseconds since 1970. If it has passed, the user is imported as disabled.
     pub ends_ms: Option<u64>,
+    /// Whether the user needs more than one factor to log in.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mfa_required: bool,
+    /// Whether the user entered the email address after a login with only the password.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mail_self_enrolled: bool,
+    /// The same for the phone number.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mobile_self_enrolled: bool,
     /// The hash of the password from another product, if it is not Argon2id.
     pub foreign_hash: Option<ForeignHash>,
 }

@@ -83,6 +83,8 @@ pub struct Explanation {
     pub factors: Vec<PlannedFactor>,
     /// Why the requested strength does not change these factors.
     pub shortfall: Option<Shortfall>,
+    /// The highest strength that the user's tokens reach in this login. Absent if the login would be rejected.
+    pub strength: Option<Strength>,
     /// Whether the user would enrol a first token during this login, and then enter a code from it.
     pub enrols: bool,
     /// Who would have to approve the login after its factors.

@@ -59,4 +59,6 @@ messages! {
     qr_code_for_other_phone() = "This QR code is for a different phone.";
     cannot_be_used() = "cannot be used";
     use_push_subscription() = "use a P-256 key pair, and an endpoint at one of the node's web_push.services";
+    proves_only_password() = "proves nothing, because this user's tokens were enrolled with only the password";
+    call_back_or_meet() = "call back on a known number, or meet the user";
 }

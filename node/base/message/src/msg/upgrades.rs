@@ -91,4 +91,14 @@ messages! {
     tightening_grace_period_ends() =
         "After you delete or unassign a user's last token, the user will get no grace period and no invitation \
          until you allow enrolment.";
+    tightening_client_ceilings() =
+        "At clients that can step up on request, trusted browsers and self-enrolled tokens will not count as MFA in \
+         any login. Users who require MFA will need another token there.";
+    tightening_static_code_as_required_mfa() =
+        "Users who require MFA will not log in with a password and a static code. Give them another token.";
+    tightening_codes_as_required_mfa() =
+        "Users who require MFA will not log in with several codes and no password. Let the application ask them for \
+         the password.";
+    tightening_caller_ceilings() =
+        "The helpdesk will not identify a caller by a token that was enrolled with only the password.";
 }

@@ -127,6 +127,13 @@ impl UserExport {
         if self.format == UserFormat::Ldif && users.iter().any(|user| user.ends_s.is_some()) {
             say_aside("Omitted the end dates: only CSV supports them.");
         }
+        if self.format == UserFormat::Ldif
+            && users
+                .iter()
+                .any(|it| it.mfa_required || it.mail_self_enrolled || it.mobile_self_enrolled)
+        {
+            say_aside("Omitted who requires MFA, and which addresses are self-enrolled: only CSV supports that.");
+        }
         if self.password_hashes && foreign > 0 {
             say_aside(format!(
                 "Omitted {}: hashes imported from another product cannot be exported.\n\

@@ -219,6 +219,11 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
             .shortfall
             .map(|why| format!("├─ no step-up: {}", shortfall_text(why))),
     );
+    lines.extend(
+        explanation
+            .strength
+            .map(|it| format!("├─ counts as {}", strength_text(it))),
+    );
     if let Some(approval) = &explanation.approval {
         lines.push(format!("├─ needs approval {}", application::approval_text(approval)));
     }
@@ -231,6 +236,14 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
         false => format!("└─ always rejected: {}", refusals.join(", ")),
     });
     lines.join("\n")
+}
+
+fn strength_text(strength: Strength) -> &'static str {
+    match strength {
+        Strength::SingleFactor => "one factor (sfa)",
+        Strength::MultiFactor => "MFA (mfa)",
+        Strength::PhishingResistant => "MFA with a passkey (phr)",
+    }
 }
 
 fn shortfall_text(shortfall: Shortfall) -> &'static str {
@@ -322,6 +335,7 @@ mod tests {
             application: "vpn".into(),
             factors: Vec::new(),
             shortfall: None,
+            strength: None,
             enrols: false,
             approval: None,
             refusals: Vec::new(),

@@ -27,6 +27,9 @@ pub(crate) enum Column {
     MemberOf,
     Enabled,
     AccountEnds,
+    MfaRequired,
+    MailSelfEnrolled,
+    MobileSelfEnrolled,
     AccountControl,
     ObjectClass,
     Password,
@@ -60,7 +63,7 @@ pub(crate) enum Column {
 /// The names of each column. The first is used in written files and in reports. The others are in lower case, without
 /// spaces and punctuation; the better ones come first. For people they are in several languages, because spreadsheets
 /// are. `name` itself comes last: in many tables it is the full name.
-const NAMES: [(Column, &str, &str); 30] = [
+const NAMES: [(Column, &str, &str); 33] = [
     (
         Column::Name,
         "name",
@@ -122,6 +125,9 @@ const NAMES: [(Column, &str, &str); 30] = [
          aktywny",
     ),
     (Column::AccountEnds, "account_ends", ""),
+    (Column::MfaRequired, "mfa_required", ""),
+    (Column::MailSelfEnrolled, "mail_self_enrolled", ""),
+    (Column::MobileSelfEnrolled, "mobile_self_enrolled", ""),
     (Column::AccountControl, "userAccountControl", ""),
     (Column::ObjectClass, "objectClass", ""),
     (

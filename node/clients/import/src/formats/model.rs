@@ -60,6 +60,12 @@ pub struct ImportedUser {
     pub enabled: bool,
     /// The end date, in seconds since 1970.
     pub ends_s: Option<i64>,
+    /// Whether the user needs more than one factor to log in.
+    pub mfa_required: bool,
+    /// Whether the user entered the email address after a login with only the password.
+    pub mail_self_enrolled: bool,
+    /// The same for the phone number.
+    pub mobile_self_enrolled: bool,
 }
 
 impl ImportedUser {
@@ -76,6 +82,9 @@ impl ImportedUser {
             password: None,
             enabled: true,
             ends_s: None,
+            mfa_required: false,
+            mail_self_enrolled: false,
+            mobile_self_enrolled: false,
         }
     }
 }

@@ -130,6 +130,14 @@ fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Resu
     let mut user = ImportedUser::named(name);
     user.enabled = enabled;
     user.ends_s = header.parsed(record, Column::AccountEnds, fields::time)?;
+    let is_set = |column| {
+        header
+            .parsed(record, column, fields::boolean)
+            .map(|it| it == Some(true))
+    };
+    user.mfa_required = is_set(Column::MfaRequired)?;
+    user.mail_self_enrolled = is_set(Column::MailSelfEnrolled)?;
+    user.mobile_self_enrolled = is_set(Column::MobileSelfEnrolled)?;
     user.display_name = description(Column::DisplayName)?;
     if user.display_name.is_none() {
         let parts = [description(Column::GivenName)?, description(Column::Surname)?];

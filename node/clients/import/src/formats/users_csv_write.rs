@@ -5,6 +5,7 @@ use std::iter::once;
 use zeroize::Zeroizing;
 
 use crate::formats::{
+    columns::Column,
     csv::push_field,
     date,
     model::{ImportedPassword, ImportedUser},
@@ -14,6 +15,15 @@ use crate::limits;
 
 /// The room that is reserved for a row, because a buffer that grows leaves copies behind.
 const ROW_BYTES: usize = 160;
+
+type Flag = (Column, fn(&ImportedUser) -> bool);
+
+/// Restrictions that get a column if any user has them.
+const FLAGS: [Flag; 3] = [
+    (Column::MfaRequired, |user| user.mfa_required),
+    (Column::MailSelfEnrolled, |user| user.mail_self_enrolled),
+    (Column::MobileSelfEnrolled, |user| user.mobile_self_enrolled),
+];
 
 /// Whether the file contains password hashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,7 +49,15 @@ pub fn users_csv_pieces(users: &[ImportedUser], hashes: Hashes) -> impl Iterator
         header.push_str(",password_hash");
     }
     let has_ends = users.iter().any(|user| user.ends_s.is_some());
-    header.push_str(if has_ends { ",account_ends\n" } else { "\n" });
+    if has_ends {
+        header.push_str(",account_ends");
+    }
+    let flags = Vec::from_iter(FLAGS.into_iter().filter(|(_, is_set)| users.iter().any(is_set)));
+    for (column, _) in &flags {
+        header.push(',');
+        header.push_str(column.name());
+    }
+    header.push('\n');
     let rows = users.chunks(limits::ROWS_PER_PIECE).map(move |users| {
         let mut text = Zeroizing::new(String::with_capacity(users.len() * ROW_BYTES));
         for user in users {
@@ -47,6 +65,9 @@ pub fn users_csv_pieces(users: &[ImportedUser], hashes: Hashes) -> impl Iterator
             if has_ends {
                 text.push(',');
                 text.extend(user.ends_s.and_then(date::format));
+            }
+            for (_, is_set) in &flags {
+                text.push_str(if is_set(user) { ",yes" } else { ",no" });
             }
             text.push('\n');
         }

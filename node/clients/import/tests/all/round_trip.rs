@@ -195,9 +195,11 @@ fn same_tokens(found: &[ImportedToken], right: &[ImportedToken]) -> Result<(), T
 
 proptest! {
     #[test]
-    fn users_as_csv(users in users(), ends_s in proptest::option::of(0..4_000_000_000_i64)) {
+    fn users_as_csv(users in users(), ends_s in proptest::option::of(0..4_000_000_000_i64), flags: [bool; 3]) {
         let mut users = all(users);
-        users[0].ends_s = ends_s;
+        let first = &mut users[0];
+        first.ends_s = ends_s;
+        [first.mfa_required, first.mail_self_enrolled, first.mobile_self_enrolled] = flags;
         let found = import(&users_csv(&users, Hashes::LeftOut), Format::UsersCsv, None).users;
         prop_assert!(found == users, "{}", users_csv(&users, Hashes::LeftOut).as_str());
     }

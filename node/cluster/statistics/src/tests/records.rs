@@ -42,6 +42,8 @@ pub fn login(client: u64, method: Method, verdict: Verdict, token: u64) -> Entry
         device: None,
         clock_s: None,
         after_restore: false,
+        strength: None,
+        weakness: None,
         approvers: None,
         risk: None,
     })

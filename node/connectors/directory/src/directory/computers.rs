@@ -4,7 +4,6 @@ use tokio::time::Instant;
 
 use super::{Directory, FindError, find::is_name};
 use crate::{
-    active_directory,
     attempt::Attempt,
     clock,
     connection::Entry,

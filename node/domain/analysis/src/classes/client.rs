@@ -6,8 +6,8 @@ use std::{
 };
 
 use quorate_core::{
-    ApplicationId, Client, ClientId, ClientKind, Domain, Group, PortalId, RadiusMethod, RuleAction, RuleId, State,
-    TlsProfileId, UpstreamId, isolation::IsolationLevel,
+    ApplicationId, Client, ClientId, ClientKind, Domain, Group, PortalId, RadiusMethod, RuleId, State, TlsProfileId,
+    UpstreamId, isolation::IsolationLevel,
 };
 
 /// Groups these clients by whether they treat logins alike in every state. `more` is whatever else a report depends on.

@@ -14,7 +14,7 @@ use quorate_core::{ClientId, State, User};
 
 use self::split::Members;
 pub(crate) use self::{
-    client::{alike, applications_of},
+    client::alike,
     split::{Places, Splitter},
     user::reads_ceilings,
 };

@@ -12,7 +12,6 @@ use quorate_core::{
     references::EntryName,
 };
 
-use super::applications_of;
 use crate::classes::Class;
 
 /// Where the logins of a report come from.
@@ -70,7 +69,7 @@ impl Splitter {
         {
             self.0.insert(vec![members.condition((&groups[..], None, false), true)]);
         }
-        for id in BTreeSet::from_iter(applications_of(state, client)) {
+        for id in BTreeSet::from_iter(state.applications_at(client).map(|it| it.id)) {
             self.add_waves(members, state.application(id).map_or(&[][..], |it| it.waves()));
         }
         let (kind, mut rules) = (state.kind_of(client), Vec::from_iter(state.rules_at(client)));

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use quorate_core::{
-    ApplicationId, Channel, CodeKind, DirectoryId, Role, State, Strength, Token, TokenKind, User, UserId, method,
+    ApplicationId, Channel, CodeKind, DirectoryId, Purpose, Role, State, Strength, Token, TokenKind, User, UserId,
+    method,
     plan::{is_invited_again, may_choose_password},
 };
 
@@ -66,7 +67,8 @@ impl<'a> UserProfile<'a> {
                 user.mapped_role.is_some(),
             ],
             is_extended: enrol_by_ms.is_some() && local.is_some_and(|local| local.enrol_by_extends),
-            confirmed: [user.password_origin(), user.address_origin()].map(|it| it.opens(user, policy)),
+            confirmed: [user.password_origin(), user.address_origin()]
+                .map(|it| it.counts_for(Purpose::Role(user, policy))),
             tokens,
             alone: origin.and_then(|origin| origin.groups_known_until).map(|_| user.id),
             unconfirmed: unconfirmed_groups(state, user),
@@ -104,7 +106,7 @@ fn tokens<'a>(state: &'a State, user: &User, now_ms: u64) -> Vec<TokenProfile<'a
             token.active_at(now_ms),
             token.expired_at(now_ms),
             token.of_directory,
-            token.origin().opens(user, state.policy()),
+            token.counts_for(Purpose::Role(user, state.policy())),
         ],
         ceiling: token.ceiling.filter(|_| reads_ceilings(state)),
         invitation_channel: token.invitation_channel(),

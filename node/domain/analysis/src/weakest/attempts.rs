@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_core::{
     Channel, ClientKind, CodeKind, Device, DeviceDigest, DeviceId, DraftState, Fingerprint, NetworkSession, Pins,
-    Proof, ProvenCode, RadiusMethod, State, Strength, Token, TokenKind, User,
+    Proof, ProvenCode, Purpose, RadiusMethod, State, Strength, Token, TokenKind, User,
     command::is_enough_to_enrol,
     method,
     plan::{LoginContext, Plan},
@@ -150,7 +150,7 @@ fn opens_role(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &L
     let opens = |token: &Token| {
         question
             .user
-            .is_some_and(|user| token.origin().opens(user, state.policy()))
+            .is_some_and(|user| token.counts_for(Purpose::Role(user, state.policy())))
     };
     !plan.asks_for_code() || login.proven(plan).into_iter().any(opens)
 }

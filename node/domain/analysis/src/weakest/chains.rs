@@ -3,8 +3,8 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use quorate_core::{
-    Change, ClientKind, CodeKind, CredentialOrigin, DraftState, PortalId, Reset, ResetAddress, ResetClaim, ResetId,
-    ResetProfile, ResetStage, Standing, State, Strength, Token, TokenKind, User, UserId,
+    Change, ClientKind, CodeKind, CredentialOrigin, DraftState, PortalId, Purpose, Reset, ResetAddress, ResetClaim,
+    ResetId, ResetProfile, ResetStage, Standing, State, Strength, Token, TokenKind, User, UserId,
     change::{LoseToken, ReplaceToken},
     plan::{LoginContext, needs_first_token},
 };
@@ -61,7 +61,7 @@ impl Chains<'_> {
             let is_gained = gains.tokens.contains(&token.id);
             let opens_role = state
                 .user(token.user)
-                .is_some_and(|user| token.origin().opens(user, state.policy()));
+                .is_some_and(|user| token.counts_for(Purpose::Role(user, state.policy())));
             (
                 token.kind.code_kind(),
                 token.standing as u8,

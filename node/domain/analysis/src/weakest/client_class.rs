@@ -14,7 +14,7 @@ use quorate_core::{
 };
 
 use crate::{
-    classes::{alike, applications_of},
+    classes::alike,
     weakest::{Action, Fix, Step},
 };
 
@@ -81,16 +81,16 @@ pub(super) fn groups<'a>(states: &[&'a State], is_wanted: impl Fn(&Client) -> bo
 
 /// Whether a login at this client can lead to a new password or token, and so to other clients.
 pub(super) fn gives_credentials(state: &State, client: &Client) -> bool {
-    let enrols = |id| state.application(id).is_some_and(|it| it.enrolment != Enrolment::Off);
-    state.kind_of(client).controls_accounts() || applications_of(state, client).any(enrols)
+    state.kind_of(client).controls_accounts() || state.applications_at(client).any(|it| it.enrolment != Enrolment::Off)
 }
 
 /// The requests to try at a client: its usual login, and each strength if it can request a step-up in any state.
 pub(super) fn requests(states: &[&State], id: ClientId) -> &'static [Option<Strength>] {
     let steps_up = |state: &&State| {
-        let adds_codes = |id| state.application(id).is_some_and(|it| !it.on_request.is_empty());
         state.client(id).is_some_and(|client| {
-            client.federation.is_some() && !client.names_user() && applications_of(state, client).any(adds_codes)
+            client.federation.is_some()
+                && !client.names_user()
+                && state.applications_at(client).any(|it| !it.on_request.is_empty())
         })
     };
     match states.iter().any(steps_up) {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_core::{
-    ClientKind, CodeKind, Proof, ProvenCode, State, Token, TokenId, TokenKind,
+    ClientKind, CodeKind, Proof, ProvenCode, Purpose, State, Token, TokenId, TokenKind,
     isolation::IsolationOptions,
     method,
     plan::{LoginContext, Plan, Waiver},
@@ -133,9 +133,12 @@ impl<'a> Login<'a> {
             return Some(Fix::FirstFactor(question.client.id));
         }
         let is_too_weak = |token: &&Token| {
-            gains.tokens.contains(&token.id) && plan.required_code().is_some_and(|it| !token.reaches(it.strength))
+            gains.tokens.contains(&token.id)
+                && plan
+                    .required_code()
+                    .is_some_and(|it| !token.counts_for(Purpose::Strength(it.strength)))
         };
-        if plan.application().accept_self_enrolled && self.tokens.iter().any(is_too_weak) {
+        if !plan.applies_ceilings() && self.tokens.iter().any(is_too_weak) {
             return Some(Fix::SelfEnrolled(application));
         }
         if has_no_code && plan.device().is_none() && (plan.enrols() || plan.kind() == ClientKind::Portal) {

@@ -3,8 +3,8 @@
 use std::{net::Ipv4Addr, sync::Arc};
 
 use quorate_core::{
-    Actor, ApiToken, ApiTokenId, Change, Channel, CodeKind, DraftState, Issuer, Revision, Role, Sealed, Standing,
-    State, Token, TokenId, TokenKind, Used, User, UserId,
+    Actor, ApiToken, ApiTokenId, Change, Channel, CodeKind, DraftState, Issuer, Purpose, Revision, Role, Sealed,
+    Standing, State, Token, TokenId, TokenKind, Used, User, UserId,
     change::CreateToken,
     plan::{gives_first_password, needs_first_token},
 };
@@ -122,9 +122,11 @@ impl Position {
         let is_kept = |token: &&Arc<Token>| token.kind != TokenKind::Registration || !entry.spends_invitation;
         let mut tokens = Vec::from_iter(self.state.tokens_of(user).filter(is_kept).cloned());
         for &kind in kinds {
-            let held = tokens
-                .iter()
-                .filter(|it| it.kind == kind && it.reaches(entry.strength) && self.gains.tokens.contains(&it.id));
+            let held = tokens.iter().filter(|it| {
+                it.kind == kind
+                    && it.counts_for(Purpose::Strength(entry.strength))
+                    && self.gains.tokens.contains(&it.id)
+            });
             // A new sheet of recovery codes replaces the previous one.
             let is_sheet = kind.code_kind() == CodeKind::Recovery;
             let keys = (kind == TokenKind::Passkey).then(|| super::passkeys::obtainable(&self.state));

@@ -1,7 +1,7 @@
 //! How strong an intruder's login is: for a client that requests a strength, and for the tokens that it enrols.
 
 use quorate_core::{
-    ClientKind, Proof, ProvenCode, State, Strength,
+    ClientKind, Proof, ProvenCode, State, Strength, gate,
     plan::{LoginContext, Plan},
 };
 
@@ -15,7 +15,13 @@ impl Login<'_> {
             return true;
         };
         let rating = question.client.saml().and_then(|saml| saml.mfa_rating);
-        let told = |proof: &Proof| Strength::of(proof, rating, state.level()).min(plan.ceiling(state, proof, 0));
+        let told = |proof: &Proof| {
+            let strength = gate::strength(state, plan, proof);
+            match rating {
+                Some(_) => strength.min(Strength::of(proof, rating, state.level())),
+                None => strength,
+            }
+        };
         self.proofs(state, plan).iter().any(|proof| told(proof) >= requested)
     }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_core::{Actor, Directory, Role, User};
 
 use super::{NewUser, SyncOrder};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::testing::{CONNECTION, ROOT, World, directory};
 
 /// A user with only a name.

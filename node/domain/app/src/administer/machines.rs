@@ -11,8 +11,8 @@ use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
 use super::{Submitter, certificate_fingerprint};
+use crate::administer::AdminError;
 use crate::authenticate::agents::TOKEN_PREFIX;
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::clients::secret_text::{self, SECRET_BYTES};
 use crate::limits;

@@ -22,6 +22,7 @@ mod bulk;
 mod cluster;
 mod configured;
 mod directories;
+mod error;
 #[cfg(test)]
 mod fixtures;
 mod helpdesk;
@@ -65,12 +66,13 @@ pub use self::configured::{
 pub use self::directories::{
     GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,
 };
+pub use self::error::{AdminError, Referrers};
 pub use self::helpdesk::{
     AskedCaller, Contacts, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, NewTrip,
     RecentLogins, RiskProfile, Situation, StoryError, search_key,
 };
 pub use self::imports::{ImportRow, ImportStatus, ImportedPassword, ImportedToken, ImportedUser, Imports, RowVerdict};
-pub use self::listings::{Listings, TokenExportPage, TokenExportRow, UserExportRow};
+pub use self::listings::{ExportedAddress, Listings, TokenExportPage, TokenExportRow, UserExportRow};
 pub use self::machines::{IssuedMachineToken, Machines};
 pub use self::own_account::{DisputedLogin, FirstCode, OwnAccount};
 pub use self::pending::{PendingChanges, PendingKeeper};
@@ -84,7 +86,7 @@ pub use self::submitter::{
 };
 pub use self::tokens::{Enrolment, Material, TokenSpec, Tokens};
 pub use self::users::{NewUser, OwnPasswordChange, RadiusSessionFilter, UserChange, Users};
-use crate::clients::error::AdminError;
+
 use crate::ports::Deps;
 
 /// The use cases of administrators, by subject.

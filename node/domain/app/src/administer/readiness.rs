@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 use super::submitter::Searches;
 use super::{PreviewedChange, Submitter};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// Questions about readiness, which change nothing.

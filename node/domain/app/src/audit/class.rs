@@ -30,7 +30,7 @@ fn of_change(change: &ChangeEntry) -> Option<&'static str> {
         Object::User(_) | Object::Device(..) => "user",
         Object::Token(_) => "token",
         Object::Machine(_) | Object::MachineToken(_) => "machine",
-        Object::Retention | Object::ClusterSettings => "cluster",
+        Object::Retention | Object::Audit | Object::ClusterSettings => "cluster",
         _ if matches!(change.actor, Actor::Visitor { .. } | Actor::Nas { .. }) => return None,
         Object::Policy | Object::Texts => CONFIGURATION,
         other => return other.configured().map(|_| CONFIGURATION),

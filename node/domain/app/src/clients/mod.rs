@@ -7,7 +7,6 @@
 pub(crate) mod accounting;
 pub(crate) mod budget;
 pub(crate) mod client_secrets;
-pub(crate) mod error;
 pub(crate) mod fields;
 pub(crate) mod geography;
 pub(crate) mod name_code;

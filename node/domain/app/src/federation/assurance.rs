@@ -37,7 +37,7 @@ impl Assurance {
         let authenticated_ms = admission.authenticated_ms(now_ms);
         let mut proof = proof.since(authenticated_ms);
         let unlimited = Strength::of(&proof, None, level);
-        let strength = unlimited.min(admission.ceiling());
+        let strength = unlimited.min(admission.strength());
         // A client that reads `amr` must not take a token for a second factor if a password was enough to enrol it.
         if strength == Strength::SingleFactor && unlimited > strength {
             proof.codes = Box::default();

@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 use quorate_core::audit::{FederationAct, FederationProblem as Problem};
 use quorate_core::command::GrantStep;
 use quorate_core::federation::EntraSettings;
-use quorate_core::{Client, KeyPurpose, Level, SigningAlgorithm, State, UserId};
+use quorate_core::{Client, KeyPurpose, Level, LevelRule, SigningAlgorithm, State, Strength, UserId};
 use quorate_oauth::jwt::{self, Jwt};
 use quorate_oauth::{AuthorizationRequest, Parameters, limits::HINT_BYTES};
 use serde_json::{Value, json};
@@ -109,6 +109,12 @@ impl IdentityProvider {
         to: &Redirection,
         asked: &EntraRequest,
     ) -> Result<Onward, Rejection> {
+        // Entra counts every answer as MFA.
+        if login.admission.strength() < Strength::MultiFactor
+            && self.deps.replica.state().level().has(LevelRule::OneStrength)
+        {
+            return Err(Rejection::new(Problem::WeakLogin, "the login does not count as MFA"));
+        }
         // Entra takes exactly one method.
         let accepted = match &asked.amr {
             Some(requested) => Vec::from_iter(requested.iter().map(String::as_str)),

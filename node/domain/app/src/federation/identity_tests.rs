@@ -8,8 +8,8 @@ use quorate_core::{
 
 use super::identities::Identities;
 use super::*;
+use crate::administer::AdminError;
 use crate::administer::{Material, SyncOrder, TokenSpec, UserChange};
-use crate::clients::error::AdminError;
 use crate::ports::{Contact, Person};
 use crate::testing::{CONNECTION, HOME, ROOT, World, directory, new_user, secret};
 

@@ -454,7 +454,7 @@ impl SamlRequest {
         let (mut proof, mut ceiling) = (login.proof.clone(), login.strength);
         // A code makes MFA together with the password that this client has checked. After a waiver, nothing is stated.
         if saml.second_factor_only && !proof.codes.is_empty() {
-            (proof.has_password, ceiling) = (true, login.admission.ceiling());
+            (proof.has_password, ceiling) = (true, login.admission.strength());
         }
         demand.class(saml, self.mfa_context.as_deref(), &proof, ceiling, level)
     }

@@ -53,8 +53,10 @@ pub(crate) fn record_command(state: &State, command: &Command, events: &mut [Eve
             (Event::User(UserEvent::TokenSaved(token)), _) if state.token(token.id).is_none() => {
                 let origin = state.user(token.user).and_then(|user| enrolled(state, command, user));
                 let token = Arc::make_mut(token);
-                token.ceiling = ceilings::of_new_token(state, command, token);
-                token.set_origin(origin.unwrap_or_else(|| CredentialOrigin::of(Issuer::Password)));
+                token.set_origin(CredentialOrigin {
+                    ceiling: ceilings::of_new_token(state, command, token),
+                    ..origin.unwrap_or_else(|| CredentialOrigin::of(Issuer::Password))
+                });
             }
             (Event::User(UserEvent::UserSaved(user)), Command::ResetPassword(step)) => {
                 record_reset(state, step, Arc::make_mut(user));
@@ -101,13 +103,14 @@ fn record_token(state: &State, actor: Actor, token: &mut Token) {
             None => earlier,
         };
     }
+    let mut ceiling = token.ceiling;
     if let Some((owner, channel)) = owner.zip(token.invitation_channel()) {
-        token.ceiling = token.ceiling.or(ceilings::of_invitation(state, token));
+        ceiling = ceiling.or(ceilings::of_invitation(state, token));
         for address in addresses(state, owner, channel) {
             origin = origin.and(&address, owner, policy);
         }
     }
-    token.set_origin(origin);
+    token.set_origin(CredentialOrigin { ceiling, ..origin });
 }
 
 /// The origins of all addresses that an invitation may be sent to. The log does not know which one the node chose.

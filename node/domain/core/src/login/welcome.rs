@@ -125,7 +125,7 @@ pub(super) fn signpost(state: &State, plan: &Plan, account: &Account, now_ms: u6
     let user = &*account.user;
     let is_invitable = !plan.kind().has_sessions() && state.invites_at_sign_in(user, now_ms);
     // A token that only a password has enrolled would be rejected at a step-up.
-    let accepts_any = plan.required_code().is_none() || plan.application().accept_self_enrolled;
+    let accepts_any = plan.required_code().is_none() || !plan.applies_ceilings();
     let portal = state.portals().find(|portal| {
         enrolment_plan(state, portal, user, is_invitable, now_ms).is_some_and(|it| accepts_any || it.asks_for_code())
     });

@@ -5,7 +5,7 @@
 use crate::{
     stored::{
         event::{Event, UserEvent},
-        records::{Role, Token, TokenKind, User},
+        records::{Purpose, Role, Token, TokenKind, User},
         state::State,
     },
     values::level::LevelRule,
@@ -45,7 +45,7 @@ pub(crate) fn save(state: &State, user: User, by: Promoter) -> Vec<Event> {
 /// Whether this is a code that lesser staff may have seen.
 fn ends(state: &State, token: &Token, user: &User, by: Promoter) -> bool {
     let is_given_out = matches!(token.kind, TokenKind::Temporary { .. } | TokenKind::Registration);
-    let is_kept =
-        by == Promoter::Staff && (token.is_mailed_registration() || token.origin().opens(user, state.policy()));
+    let is_kept = by == Promoter::Staff
+        && (token.is_mailed_registration() || token.counts_for(Purpose::Role(user, state.policy())));
     is_given_out && !is_kept && !state.has_ended_permanently(token)
 }

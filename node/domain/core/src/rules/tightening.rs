@@ -11,7 +11,7 @@ use crate::{
     plan::{SPARE, has_never_enrolled, is_newcomer},
     stored::{
         configured::{Application, Client, ClientId, Enrolment, PasswordStamp, RuleAction},
-        records::{CodeKind, CodeKinds, GroupSet, Invitation, RadiusMethod, Role, Token, User, UserName},
+        records::{CodeKind, CodeKinds, GroupSet, Invitation, Purpose, RadiusMethod, Role, Token, User, UserName},
         state::State,
     },
     values::level::{Level, LevelRule},
@@ -81,6 +81,14 @@ pub enum Tightening {
     EmptiedGroups,
     /// Deleting or unassigning a user's last token does not make the user a newcomer.
     GracePeriodEnds,
+    /// Ceilings apply in every login at a client that can reach an application which applies them.
+    ClientCeilings,
+    /// A static code does not satisfy required MFA.
+    StaticCodeAsRequiredMfa,
+    /// Several codes without a password do not satisfy required MFA.
+    CodesAsRequiredMfa,
+    /// A self-enrolled token does not identify a caller while any application applies ceilings.
+    CallerCeilings,
 }
 
 /// Whom a [`Tightening`] affects.
@@ -120,6 +128,10 @@ impl Tightening {
             Self::UnknownComputerState => LevelRule::UnknownComputerState.level(),
             Self::EmptiedGroups => LevelRule::EmptiedGroups.level(),
             Self::GracePeriodEnds => LevelRule::GracePeriodEnds.level(),
+            Self::ClientCeilings => LevelRule::OneStrength.level(),
+            Self::StaticCodeAsRequiredMfa => LevelRule::OneStrength.level(),
+            Self::CodesAsRequiredMfa => LevelRule::OneStrength.level(),
+            Self::CallerCeilings => LevelRule::OneStrength.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -170,6 +182,10 @@ impl Tightening {
             Self::UnknownComputerState => msg::tightening_unknown_computer_state(),
             Self::EmptiedGroups => msg::tightening_emptied_groups(),
             Self::GracePeriodEnds => msg::tightening_grace_period_ends(),
+            Self::ClientCeilings => msg::tightening_client_ceilings(),
+            Self::StaticCodeAsRequiredMfa => msg::tightening_static_code_as_required_mfa(),
+            Self::CodesAsRequiredMfa => msg::tightening_codes_as_required_mfa(),
+            Self::CallerCeilings => msg::tightening_caller_ceilings(),
         }
     }
 
@@ -319,24 +335,11 @@ impl Tightening {
                 client.oidc().is_some_and(|oidc| oidc.client_credentials)
                     && !(client.networks.is_empty() && client.entrance.blocked.is_empty())
             }),
-            Self::StaticCodeAsMfa => {
-                let takes_static =
-                    |it: &Application| all_codes(it).iter().any(|kinds| kinds.contains(CodeKind::Static));
-                Affected::clients(state, |it| {
-                    (is_told_strength(it) || it.machines.is_some()) && state.applications_at(it).any(takes_static)
-                })
-                .only_users(state, |user| {
-                    state
-                        .tokens_of(user.id)
-                        .any(|token| token.kind.code_kind() == CodeKind::Static)
-                })
-            }
-            Self::CodesAsMfa => Affected::clients(state, |client| {
-                let may_waive = client.checks_password() || !client.entrance.trusted.is_empty();
-                let has_only_codes =
-                    |it: &Application| all_codes(it).len() > 1 && (may_waive || !it.asks_for_password());
-                is_told_strength(client) && state.applications_at(client).any(has_only_codes)
-            }),
+            Self::StaticCodeAsMfa => Affected::clients(state, |it| {
+                (is_told_strength(it) || it.machines.is_some()) && state.applications_at(it).any(takes_static_code)
+            })
+            .only_users(state, |user| has_static_code(state, user)),
+            Self::CodesAsMfa => Affected::clients(state, |it| is_told_strength(it) && has_only_codes(state, it)),
             Self::BindingDemands => Affected::clients(state, is_told_strength),
             Self::OfflineRules => Affected::clients(state, |client| {
                 client.machines.is_some_and(|it| it.allows_offline()) && state.rules_at(client).next().is_some()
@@ -351,6 +354,28 @@ impl Tightening {
                 let serves_newcomers = |it: &Application| it.has_grace_period() || it.enrolment != Enrolment::Off;
                 state.portal_of(client.id).is_some() || state.applications_at(client).any(serves_newcomers)
             }),
+            Self::ClientCeilings => {
+                Affected::clients(state, |client| state.applies_ceilings(client)).with_users(state, |user| {
+                    state.tokens_of(user.id).any(|it| it.ceiling.is_some())
+                        || state.devices_of(user.id).next().is_some()
+                })
+            }
+            Self::StaticCodeAsRequiredMfa => Affected::clients(state, |client| {
+                state.portal_of(client.id).is_none() && state.applications_at(client).any(takes_static_code)
+            })
+            .only_users(state, |user| {
+                user.needs_mfa(state.policy()) && has_static_code(state, user)
+            }),
+            Self::CodesAsRequiredMfa => Affected::clients(state, |client| {
+                state.portal_of(client.id).is_none() && !client.checks_password() && has_only_codes(state, client)
+            })
+            .only_users(state, |user| user.needs_mfa(state.policy())),
+            Self::CallerCeilings => {
+                Affected::clients(state, |client| client.id == ClientId::CONSOLE && state.has_ceilings())
+                    .only_users(state, |user| {
+                        state.tokens_of(user.id).any(|it| !it.counts_for(Purpose::Caller))
+                    })
+            }
         }
     }
 }
@@ -426,6 +451,25 @@ fn scoped_staff(state: &State) -> Affected {
 /// Whether the client gets `acr` or an authentication context, and can ask for one.
 fn is_told_strength(client: &Client) -> bool {
     client.oidc().is_some() || client.saml().is_some()
+}
+
+fn takes_static_code(application: &Application) -> bool {
+    all_codes(application)
+        .iter()
+        .any(|kinds| kinds.contains(CodeKind::Static))
+}
+
+fn has_static_code(state: &State, user: &User) -> bool {
+    state
+        .tokens_of(user.id)
+        .any(|it| it.kind.code_kind() == CodeKind::Static)
+}
+
+/// Whether a login at this client can have several codes, and no password that Quorate checks.
+fn has_only_codes(state: &State, client: &Client) -> bool {
+    let may_waive = client.checks_password() || !client.entrance.trusted.is_empty();
+    let mut applications = state.applications_at(client);
+    applications.any(|it| all_codes(it).len() > 1 && (may_waive || !it.asks_for_password()))
 }
 
 /// The codes of an application, including those of a step-up.

@@ -183,6 +183,10 @@ pub enum LevelRule {
     EmptiedGroups,
     /// A user whose last token is deleted or unassigned is no newcomer.
     GracePeriodEnds,
+    /// Ceilings apply by client, required MFA and the helpdesk follow them, and the audit log has each login's strength.
+    OneStrength,
+    /// An export of evidence has an audit record.
+    AuditedEvidence,
 }
 
 impl LevelRule {
@@ -240,6 +244,8 @@ impl LevelRule {
             Self::UnknownComputerState => Level::SIXTH,
             Self::EmptiedGroups => Level::SIXTH,
             Self::GracePeriodEnds => Level::SIXTH,
+            Self::OneStrength => Level::SIXTH,
+            Self::AuditedEvidence => Level::SIXTH,
         }
     }
 }

@@ -211,3 +211,30 @@ fn a_restore_without_the_audit_log_ends_an_account_again() {
     assert!(user(&world, "ida").enabled && !logs_in(&mut world));
     assert_eq!(world.state.policy().idle_limit_ms, Some(30 * DAY_MS));
 }
+
+#[test]
+fn an_approval_is_a_use() {
+    let mut world = site("admin set-policy per-user=100 idle=90d");
+    run(
+        &mut world,
+        "admin create-application door ; create-client home application=door secrets=none networks=none modes=two ; create-portal home",
+    );
+    run(&mut world, "admin change-client vpn modes=one,two");
+    run(
+        &mut world,
+        "admin create-user boss ; create-token post kind=email user=boss ; create-user idler",
+    );
+    run(
+        &mut world,
+        "admin set-local ida manager=boss ; change-application app factors=password approvers=manager",
+    );
+    wait(&mut world, "80d");
+    world.run_lines(&["login vpn ida pw save=waiting", "approver boss approves vpn ida"]);
+    wait(&mut world, "5d");
+    assert_eq!(
+        ["boss", "idler"].map(|name| due(&world, name).is_some()),
+        [false, true],
+        "{}",
+        world.output()
+    );
+}

@@ -216,3 +216,37 @@ fn a_client_that_is_gone_is_answered_by_silence() {
     let step = login::begin(&state(ORDERS[0]), request("nowhere", "alice", b"pw"), None);
     assert!(matches!(step, Step::Finish(Decision::Silent)));
 }
+
+#[test]
+fn where_the_code_comes_first_no_rejection_reveals_a_right_password() {
+    let bars = [
+        "set-local ann",
+        "disable-user ann",
+        "lose-token fob",
+        "delete-token fob",
+        "set-access ann mfa=required ; delete-token fob",
+        "require-password-change ann",
+        "create-rule out then=refuse",
+        "set-policy pins=required",
+        "change-application app factors=code,password approvers=manager",
+        "change-application app factors=code,password on-request=totp ; set-access ann mfa=required",
+    ];
+    for bar in bars {
+        let mut start = World::founded(quorate_core::Level::CURRENT);
+        start.must(&[
+            "admin create-application app factors=code,password ; create-client vpn modes=two",
+            "admin create-application door factors=password ; create-client home application=door secrets=none networks=none modes=two ; create-portal home",
+            "admin create-user ann password=pw ; create-token fob user=ann",
+            &format!("admin {bar}"),
+        ]);
+        let [right, wrong] = ["pw", "wrong"].map(|password| {
+            let mut world = start.clone();
+            world.run_line("login vpn ann 000000 save=code");
+            let said = world.answer(&format!("login vpn ann {password} state=code"));
+            // The reason in parentheses is for the audit only.
+            said.split(" (").next().unwrap().to_owned()
+        });
+        assert!(right.starts_with("=> Access-Reject"), "{bar}: {right}");
+        assert_eq!(right, wrong, "{bar}");
+    }
+}

@@ -1,8 +1,11 @@
 //! Step-up on request, and the ceilings of tokens that users enrol themselves.
 
-use quorate_core::{Level, SessionId, State, Strength, TokenId, UserId};
+use quorate_core::{
+    Level, SessionId, State, Strength, TokenId, UserId, Weakness,
+    tightening::{self, Tightening},
+};
 
-use crate::script::{World, words::id};
+use crate::script::{World, last_login, words::id};
 
 const USUAL: &str = "factors=password on-request=totp|passkey";
 const ACCEPTED: &str = "=> Access-Accept";
@@ -397,4 +400,128 @@ fn the_setting_needs_level_5_and_a_second_kind_of_factor() {
         let line = format!("admin create-application app factors=password on-request={kinds}");
         expect(&mut World::founded(level), &line, "refused");
     }
+}
+
+fn recorded(world: &World) -> (Option<Strength>, Option<Weakness>) {
+    let login = last_login(&world.state).unwrap();
+    (login.strength, login.weakness)
+}
+
+#[test]
+fn a_stricter_rule_does_not_lift_the_ceilings_of_its_client() {
+    for (level, strength) in [(Level::FIFTH, "mfa"), (Level::CURRENT, "sfa")] {
+        let world = &mut site_at(level, USUAL);
+        enrol_by_password(world);
+        world
+            .must(&["admin create-application strict factors=password,code ; create-rule all client=wiki then=strict"]);
+        sign_in(world, "wiki", "bob/desk", &["pw", "{own}"], "");
+        assert_eq!(
+            answer(world, "bob/desk", "sfa"),
+            format!("admitted, at most {strength}")
+        );
+    }
+}
+
+#[test]
+fn a_trusted_browser_is_mfa_only_where_no_ceilings_apply() {
+    for (accepts, strength) in [
+        ("", Strength::SingleFactor),
+        ("self-enrolled=yes", Strength::MultiFactor),
+    ] {
+        let world = &mut site(&format!("factors=password,code on-request=totp {accepts}"));
+        log_in(world, "wiki ann", &["pw", "{fob}"], "browser=yes", ACCEPTED);
+        assert_eq!(recorded(world), (Some(Strength::MultiFactor), None));
+        world.must(&[&format!("trust laptop after={}", world.now_ms)]);
+        sign_in(world, "wiki", "ann/desk", &["pw"], "device=laptop");
+        assert_eq!(
+            answer(world, "ann/desk", "sfa"),
+            format!("admitted, at most {}", strength.acr())
+        );
+        world.must(&[
+            "admin set-access ann mfa=required",
+            "admin create-application plain factors=password,code",
+        ]);
+        world.must(&["admin create-client other application=plain secrets=none networks=none modes=two portal=home protocol=oidc"]);
+        log_in(world, "other ann", &["pw", "{fob}"], "browser=yes", ACCEPTED);
+        world.must(&[&format!("trust tablet after={}", world.now_ms)]);
+        let is_mfa = strength == Strength::MultiFactor;
+        expect(
+            world,
+            "login wiki ann pw device=tablet",
+            if is_mfa { ACCEPTED } else { ASKED },
+        );
+    }
+}
+
+#[test]
+fn required_mfa_is_met_only_by_a_login_of_that_strength() {
+    let world = &mut site("factors=password,totp|static on-request=totp");
+    enrol_by_password(world);
+    world.must(&["admin create-token fixed user=ann kind=static"]);
+    log_in(world, "vpn ann", &["pw{fixed}"], "", ACCEPTED);
+    assert_eq!(
+        recorded(world),
+        (Some(Strength::SingleFactor), Some(Weakness::StaticCode))
+    );
+    log_in(world, "vpn bob", &["pw{own}"], "", ACCEPTED);
+    assert_eq!(
+        recorded(world),
+        (Some(Strength::SingleFactor), Some(Weakness::SelfEnrolled))
+    );
+
+    world.must(&["admin set-access ann mfa=required ; set-access bob mfa=required"]);
+    log_in(world, "vpn ann", &["pw{fixed}"], "", "=> Access-Reject");
+    log_in(world, "vpn bob", &["pw{own}"], "", SELF_ENROLLED);
+    log_in(world, "vpn ann", &["pw{fob}"], "", ACCEPTED);
+
+    world.must(&["admin change-application app factors=password,code"]);
+    log_in(world, "vpn bob", &["pw{own}"], "", ACCEPTED);
+    assert_eq!(recorded(world), (Some(Strength::MultiFactor), None));
+    world.must(&["admin change-application app factors=totp,hotp ; create-token second user=ann kind=hotp"]);
+    log_in(
+        world,
+        "vpn ann",
+        &["{fob}"],
+        "",
+        "=> Access-Reject \"Login failed.\" (mfa_required)",
+    );
+}
+
+#[test]
+fn a_client_that_has_checked_the_password_can_request_a_waived_code() {
+    let world = &mut site("factors=password,code on-request=totp");
+    let pages = "secrets=none networks=none modes=two portal=home";
+    world.must(&[&format!(
+        "admin create-client second {pages} protocol=duo trusted=10.0.0.0/8:code"
+    )]);
+    expect(world, "login second ann \"\" station=10.1.1.1", ACCEPTED);
+    expect(world, "login second ann \"\" station=10.1.1.1 requested=mfa", ASKED);
+}
+
+#[test]
+fn a_self_enrolled_token_identifies_no_caller_while_ceilings_apply() {
+    for (application, identifies) in [(USUAL, false), ("factors=password,code", true)] {
+        let world = &mut site(application);
+        enrol_by_password(world);
+        world.run_line("wait 30s");
+        let said = world.answer("admin identify bob with=own use=now");
+        assert_eq!(said.starts_with("done"), identifies, "{said}");
+    }
+}
+
+#[test]
+fn the_upgrade_names_whom_one_strength_affects() {
+    let world = &mut site_at(Level::FIFTH, "factors=password,totp|static on-request=totp");
+    enrol_by_password(world);
+    world.must(&["admin create-token fixed user=ann kind=static ; set-access ann mfa=required"]);
+    world.must(&["session open"]);
+    let pending = tightening::pending(&world.state, &Default::default);
+    let users = |wanted| {
+        let (_, affected) = pending.iter().find(|it| it.0 == wanted)?;
+        Some(Vec::from_iter(affected.users.iter().map(ToString::to_string)).join(","))
+    };
+    assert_eq!(users(Tightening::ClientCeilings).unwrap(), "bob");
+    assert_eq!(users(Tightening::CallerCeilings).unwrap(), "bob");
+    assert_eq!(users(Tightening::StaticCodeAsRequiredMfa).unwrap(), "ann");
+    assert_eq!(users(Tightening::CodesAsRequiredMfa), None);
 }

@@ -2,7 +2,7 @@
 
 use quorate_analysis::{explain::Rejection, readiness::Assessor, weakest::weakest};
 use quorate_core::{
-    ClientId, Level, Reason, Refusal, State, User, UserId,
+    ClientId, Level, Purpose, Reason, Refusal, State, User, UserId,
     plan::LoginContext,
     tightening::{self, Tightening},
 };
@@ -272,7 +272,11 @@ fn a_token_that_lesser_staff_found_stays_unconfirmed_after_a_restore() {
         world.run_line("restore audit=yes");
         run(&mut world, &[PROMOTE]);
         let origin = world.token("app").unwrap().origin();
-        assert_eq!(origin.opens(hal(&world), world.state.policy()), opens, "{actor}");
+        assert_eq!(
+            origin.counts_for(Purpose::Role(hal(&world), world.state.policy())),
+            opens,
+            "{actor}"
+        );
     }
 }
 
@@ -288,7 +292,10 @@ fn a_restore_follows_an_unconfirmed_password_through_a_deletion() {
     world.run_line("restore audit=yes");
     run(&mut world, &["sync hq ida id=third groups=it/ops"]);
     let ida = world.state.user(UserId(id("third"))).unwrap();
-    assert!(!ida.password_origin().opens(ida, world.state.policy()));
+    assert!(
+        !ida.password_origin()
+            .counts_for(Purpose::Role(ida, world.state.policy()))
+    );
 }
 
 #[test]

@@ -23,10 +23,11 @@ fn plan(world: &mut World, login: &str) -> String {
     world.output()[start..].to_owned()
 }
 
-/// Whether a member of this group is refused.
+/// Whether a new member of this group is refused.
 fn refuses(world: &mut World, client: &str, group: &str) -> bool {
-    world.run_line(&format!("sync hq ann groups={group}"));
-    plan(world, &format!("{client} ann")).contains("refused")
+    let name = format!("member{}", world.state.revision().0);
+    world.run_line(&format!("sync hq {name} groups={group}"));
+    plan(world, &format!("{client} {name}")).contains("refused")
 }
 
 fn statuses(world: &World) -> Vec<&'static str> {
@@ -170,4 +171,45 @@ fn a_local_group_stops_satisfying_a_qualified_name_when_the_level_rises() {
     );
     world.run_lines(&["raise to=5", "admin create-client door required=it/a"]);
     assert!(plan(world, "gate bob").contains("refused") && plan(world, "door bob").contains("refused"));
+}
+
+#[test]
+fn the_last_members_of_an_emptied_group_stay_restricted_until_that_is_confirmed() {
+    for (then, restriction) in [("refuse", "refused"), ("strict", "code")] {
+        let rule =
+            format!("admin create-application strict factors=password,code ; create-rule watch groups=a then={then}");
+        let world = &mut world_at(Level::CURRENT, &[&rule, "look-up hq found=it/a:1"]);
+        world.must(&[
+            "sync hq ann groups=it/a:1",
+            "sync hq bob groups=it/a:1",
+            "sync hq cat groups=it/a:1",
+        ]);
+        let restricted = |world: &mut World| {
+            ["ann", "bob", "cat"].map(|name| plan(world, &format!("vpn {name}")).contains(restriction))
+        };
+        world.run_lines(&["sync hq cat", "wait 3601s", "sync hq ann"]);
+        assert_eq!(restricted(world), [false, true, false], "other removals apply at once");
+        assert!(statuses(world).is_empty());
+
+        world.run_line("sync hq bob");
+        world.state = State::from_rows(world.state.rows()).unwrap();
+        assert_eq!(restricted(world), [true, true, false], "{then}");
+        assert_eq!(statuses(world), ["emptied"]);
+        world.must(&["admin confirm-reference watch"]);
+        assert_eq!(restricted(world), [false; 3]);
+        assert!(statuses(world).is_empty());
+    }
+}
+
+#[test]
+fn an_emptied_group_grants_nothing() {
+    let lines = [
+        "admin create-application strict factors=password,code ; create-client gate application=strict",
+        "admin create-rule easy client=gate groups=a then=app ; create-client members required=a",
+        "sync hq ann groups=it/a:1",
+    ];
+    let world = &mut world_at(Level::CURRENT, &lines);
+    assert!(!plan(world, "gate ann").contains("code") && !plan(world, "members ann").contains("refused"));
+    world.run_line("sync hq ann");
+    assert!(plan(world, "gate ann").contains("code") && plan(world, "members ann").contains("refused"));
 }

@@ -189,3 +189,48 @@ fn a_restore_ends_waves_and_extensions() {
         assert!(!standing(&world, "bob").1, "{settings}");
     }
 }
+
+#[test]
+fn the_grace_period_does_not_return_when_its_token_goes() {
+    for (level, removal) in [
+        (Level::CURRENT, "delete-token fob"),
+        (Level::CURRENT, "assign-token fob"),
+        (Level::FIFTH, "delete-token fob"),
+    ] {
+        let mut world = site(level, "others=wait");
+        change(
+            &mut world,
+            "admin create-token fob user=cat ; create-token loan user=bob kind=temporary lasts=60s",
+        );
+        change(&mut world, &format!("admin {removal} ; delete-token loan"));
+        assert_eq!(
+            ["cat", "bob"].map(|name| standing(&world, name).1),
+            [level == Level::FIFTH, true],
+            "{removal}"
+        );
+        change(&mut world, "admin allow-enrolment cat");
+        assert!(standing(&world, "cat").1);
+    }
+}
+
+#[test]
+fn a_user_who_leaves_a_wave_after_its_deadline_keeps_that_deadline() {
+    let mut start = site(Level::CURRENT, "waves=sales:100s others=wait");
+    change(&mut start, "admin set-local ann groups=other");
+    start.run_line("wait 100s");
+    change(&mut start, "admin set-local bob groups=other");
+    start.state = quorate_core::State::from_rows(start.state.rows()).unwrap();
+    assert_eq!(
+        ["ann", "bob"].map(|name| standing(&start, name)),
+        [(None, true), (Some(100), false)]
+    );
+    for remedy in [
+        "allow-enrolment bob",
+        "change-application app factors=password,code waves=sales:500s others=wait",
+        "set-local bob groups=other enrol=500s extends=yes",
+    ] {
+        let mut world = start.clone();
+        change(&mut world, &format!("admin {remedy}"));
+        assert!(standing(&world, "bob").1, "{remedy}");
+    }
+}

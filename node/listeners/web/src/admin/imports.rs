@@ -127,6 +127,9 @@ fn read_user(user: ImportedUser) -> Result<quorate_app::ImportedUser, Failure> {
         language: user.language,
         disabled: user.disabled,
         ends_ms: user.ends_ms,
+        mfa_required: user.mfa_required,
+        mail_self_enrolled: user.mail_self_enrolled,
+        mobile_self_enrolled: user.mobile_self_enrolled,
     })
 }
 

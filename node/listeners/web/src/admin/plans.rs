@@ -104,6 +104,7 @@ fn shape(explained: &Explained) -> Explanation {
         application: explained.plan.application().name.to_string(),
         factors: factors.collect(),
         shortfall: explained.shortfall.map(Mirror::from_internal),
+        strength: explained.strength.map(Mirror::from_internal),
         enrols: explained.plan.enrols(),
         approval: explained.plan.application().approval.as_ref().map(shape_approval),
         refusals: strings(explained.refusals.iter().map(|reason| reason.into_str())),

@@ -53,8 +53,8 @@ async fn evidence_describes_its_period_and_today() {
     let whole = evidence(&node, &auditor, 2 * NOW_MS).await;
     let earlier = evidence(&node, &auditor, 1).await;
     for of_period in [
-        "\nshop,1,1,0,0,2,50\r",
-        "\nnurses,0,1,0,0,1,0\r",
+        "\nshop,1,1,0,0,2,50,0\r",
+        "\nnurses,0,1,0,0,1,0,0\r",
         "\nSingle factor,Grace period before enrolment,1\r",
         "<dt>Logins with MFA</dt><dd>1 of 2</dd>",
         ",gina,u-",
@@ -105,6 +105,15 @@ async fn a_static_code_is_no_second_factor() {
     for row in ["\nSingle factor,Static code,1\r", "\nporters,1,0,0\r"] {
         assert!(file.contains(row), "{row} is not in {file}");
     }
+
+    let fixed = node.get("users/sam/tokens").await["items"][0]["id"].clone();
+    let path = format!("tokens/{}", fixed.as_str().unwrap());
+    let admin = node.bearer_of(Role::Admin).await;
+    assert_eq!(node.with_token(&admin, "DELETE", &path, None).await.status, 204);
+    let file = evidence(&node, &admin, 2 * NOW_MS).await;
+    for row in ["\nSingle factor,Static code,1\r", "\ntest auditor,export_evidence,1\r"] {
+        assert!(file.contains(row), "after the deletion, {row} is not in {file}");
+    }
 }
 
 #[tokio::test]
@@ -113,7 +122,7 @@ async fn evidence_follows_scopes_and_says_so() {
     node.post("scopes", json!({"name": "ward", "groups": ["nurses"]})).await;
     let auditor = bearer(&node, json!({"name": "visit", "role": "auditor", "scopes": ["ward"]})).await;
     let file = evidence(&node, &auditor, 2 * NOW_MS).await;
-    for shown in ["\nshop,0,1,0,0,1,0\r", "in these scopes today: ward.", "Not verified"] {
+    for shown in ["\nshop,0,1,0,0,1,0,0\r", "in these scopes today: ward.", "Not verified"] {
         assert!(file.contains(shown), "{shown} is not in {file}");
     }
     for hidden in ["alice", "<b>", "create_client", ",API token,", "Application,web"] {

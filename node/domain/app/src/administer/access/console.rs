@@ -8,7 +8,7 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::Access;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::clients::secret_text;
 use crate::sessions::{LINK_PREFIX, link_digest};

@@ -9,7 +9,7 @@ use quorate_core::{
 use quorate_message::msg;
 
 use super::Access;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 
 /// Changes to a user's access; `None` leaves a setting unchanged.

@@ -7,7 +7,7 @@ use quorate_analysis::readiness::Failed;
 use quorate_core::{Actor, DirectoryId, GatewayId, Permission, State};
 
 use super::Analysis;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::ports::{ClusterStatus, Member};
 
 /// What fails.

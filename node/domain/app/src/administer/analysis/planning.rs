@@ -20,9 +20,9 @@ use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::Analysis;
+use crate::administer::AdminError;
 use crate::administer::configured::find;
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader};
-use crate::clients::error::AdminError;
 use crate::clients::fields::{Draft, FieldErrors};
 use crate::limits;
 use crate::ports::Order;
@@ -65,6 +65,8 @@ pub struct Explained {
     pub refusals: Vec<Rejection>,
     /// Why the login would not be stepped up to the requested strength.
     pub shortfall: Option<Shortfall>,
+    /// The most that the user's tokens can prove in this login; none if it would be rejected.
+    pub strength: Option<Strength>,
     /// What the accept would carry; if the login would be rejected, what the reject would say.
     pub reply: Reply,
 }
@@ -121,6 +123,7 @@ impl Analysis {
             factors,
             rejections: mut refusals,
             shortfall,
+            strength,
         } = explanation.ok_or(AdminError::NotFound { what: "application" })?;
         let found = |id| state.rule(id).cloned();
         let passed = plan
@@ -140,6 +143,7 @@ impl Analysis {
             places: question.location.map(places_of).unwrap_or_default(),
             station: question.calling_station_id.map(Station::read),
             factors,
+            strength: strength.filter(|_| refusals.is_empty()),
             refusals,
             shortfall,
             client: client.clone(),

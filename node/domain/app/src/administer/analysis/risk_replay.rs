@@ -6,8 +6,8 @@ use quorate_core::{RiskPolicyId, RiskPolicySettings};
 use tokio::time::Instant;
 
 use super::{Analysis, WhatIfError};
+use crate::administer::AdminError;
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader};
-use crate::clients::error::AdminError;
 use crate::clients::fields::Draft;
 use crate::limits;
 use crate::ports::LoginResult;

@@ -8,7 +8,7 @@ use quorate_core::{Actor, Permission, Revision, State, UserId};
 use tokio::time::Instant;
 
 use super::Analysis;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// The newest report on all users.

@@ -45,7 +45,7 @@ pub use self::rollout::MissingFilter;
 pub use self::rounds::InvitationRound;
 pub use self::route::takes_registration_codes;
 use super::{Listings, Submitter, Tokens};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// A bulk action, from its preview to its result. Registration codes follow from it, so it has no `Debug`.

@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
 use super::ClusterOperations;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::cluster::aad::ca_key_aad;
 use crate::limits;
 use crate::ports::Member;

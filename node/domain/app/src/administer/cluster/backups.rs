@@ -5,7 +5,7 @@ use quorate_core::{Actor, Command};
 use tokio::time::Instant;
 
 use super::ClusterOperations;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 impl ClusterOperations {

@@ -13,9 +13,9 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::ClusterOperations;
+use crate::administer::AdminError;
+use crate::administer::error::unexpected;
 use crate::administer::nodes::{NodeAction, Resilience, Shortfall};
-use crate::clients::error::AdminError;
-use crate::clients::error::unexpected;
 use crate::clients::fields::FieldErrors;
 use crate::cluster::aad::ca_key_aad;
 use crate::limits;

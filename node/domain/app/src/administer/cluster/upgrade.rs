@@ -12,7 +12,7 @@ use quorate_message::Message;
 use tokio::time::Instant;
 
 use super::ClusterOperations;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::cluster::jobs;
 use crate::cluster::levels::common_level;
 use crate::limits;

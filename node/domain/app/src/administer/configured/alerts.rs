@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_address::MailAddress;
 use quorate_core::{
-    AlertReceiverId, Level, LevelRule, Role, Sealed, SealedUrl, State, SyslogServerId, User, WithSecrets,
+    AlertReceiverId, Level, LevelRule, Purpose, Role, Sealed, SealedUrl, State, SyslogServerId, User, WithSecrets,
 };
 use quorate_seal::Field;
 use url::Url;
@@ -52,7 +52,7 @@ impl ConfiguredObjects {
     }
 
     fn mailbox(&self, state: &State, user: &User, now_ms: u64) -> Option<MailAddress> {
-        let token = mailbox::tokens(state, user, now_ms).find(|it| it.origin().opens(user, state.policy()));
+        let token = mailbox::tokens(state, user, now_ms).find(|it| it.counts_for(Purpose::Role(user, state.policy())));
         let opened = token.and_then(|it| self.submitter.open(Field::TokenSecret, it.id.0, &it.secret).ok());
         let of_token = opened.as_ref().and_then(|bytes| str::from_utf8(bytes).ok());
         let addresses = [

@@ -8,7 +8,7 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::{Draft, FieldErrors};
 use crate::limits;
 

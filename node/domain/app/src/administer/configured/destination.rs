@@ -9,7 +9,7 @@
 use quorate_core::{Actor, Configured, DirectoryId, Level, Role};
 
 use super::{ConfiguredObjects, Edit};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::ports::{Destination, RedirectedSecret};
 
 impl ConfiguredObjects {

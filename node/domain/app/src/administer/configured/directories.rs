@@ -11,7 +11,7 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 
 impl ConfiguredObjects {

@@ -7,8 +7,8 @@ use quorate_core::{Configured, DirectoryId, GatewayId, Record, Revision};
 use tokio::time::Instant;
 
 use super::{ConfiguredObjects, Edit};
+use crate::administer::AdminError;
 use crate::administer::{ChangeOptions, LockoutPolicy};
-use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::ExaminedStep;
 

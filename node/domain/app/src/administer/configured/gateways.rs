@@ -10,7 +10,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::Draft;
 use crate::limits;
 use crate::ports::{ExaminedStep, GatewayRequest, GatewayStanding, ReadGateway, ShownGateway};

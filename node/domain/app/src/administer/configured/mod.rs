@@ -45,7 +45,7 @@ pub use self::tls_profiles::TlsFiles;
 pub use self::upstreams::upstream_secret;
 use super::submitter::can_weaken;
 use super::{ChangeOptions, LockoutPolicy, Submitter};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::Draft;
 use crate::cluster::aad::secret_aad;
 use crate::ports::{Deps, Directories, Notifier};

@@ -7,7 +7,7 @@ use quorate_message::{FieldError, msg};
 use quorate_tls_profile::{Authority, Certificate, Chain, KeyType, Unusable, read_key};
 
 use super::{ConfiguredObjects, Edit};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::tls_profiles::{ListDownloads, current_chain, open_authority, open_key};
 
 /// The parts of a request that have to be checked or generated. None keeps what is stored.

@@ -5,7 +5,7 @@ use quorate_core::{Change, Group};
 use quorate_message::msg;
 use tokio::sync::mpsc::Receiver;
 
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::ports::propose::batches_by_size;
 use crate::ports::{People, Person};
 

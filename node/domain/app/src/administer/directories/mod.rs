@@ -22,7 +22,7 @@ pub use self::relink::{Relink, RelinkPlan, RelinkSelection};
 pub use self::sync::{SyncOrder, SyncReport};
 use super::Submitter;
 use super::configured::read;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::ports::{Deps, Directories, DirectoryStatus};
 
 /// Tests and synchronisation of directories.

@@ -4,7 +4,7 @@ use quorate_core::change::ConfirmReference;
 use quorate_core::{Actor, Change};
 
 use super::UserDirectories;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 
 impl UserDirectories {
     /// Looks up all names in the directories that have users.

@@ -18,8 +18,8 @@ use sha2::{Digest, Sha256};
 
 use super::UserDirectories;
 use super::batches::{batches, next_page};
+use crate::administer::AdminError;
 use crate::administer::Submitter;
-use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::Person;
 use crate::users::directory_user::user_name;

@@ -21,8 +21,8 @@ use tokio::time::Instant;
 
 use super::UserDirectories;
 use super::batches::{batches, page_of};
+use crate::administer::AdminError;
 use crate::administer::Submitter;
-use crate::clients::error::AdminError;
 use crate::limits;
 use crate::users::groups::unfolded_groups;
 use crate::users::renames::Renames;

@@ -13,7 +13,7 @@ use quorate_message::msg;
 use zeroize::Zeroizing;
 
 use super::Helpdesk;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// A code that was sent to a caller, or a question to the caller's phone.
@@ -87,6 +87,15 @@ impl Helpdesk {
         if code.is_empty() {
             return Err(AdminError::field("code", msg::is_missing(), msg::enter_current_code()));
         }
+        let now_ms = self.submitter.clock.now_ms();
+        let can_be_identified = state.tokens_of(user).any(|it| state.identifies_caller(it, now_ms));
+        if !can_be_identified && state.ignores_token_of_caller(user, now_ms) {
+            return Err(AdminError::field(
+                "code",
+                msg::proves_only_password(),
+                msg::call_back_or_meet(),
+            ));
+        }
         let mut found = None;
         for token in state.tokens_of(user) {
             found = found.or(self.unused_code(&state, token, &code)?.map(|used| (token, used)));
@@ -123,7 +132,7 @@ impl Helpdesk {
     fn unused_code(&self, state: &State, token: &Token, code: &Code) -> Result<Option<Use>, AdminError> {
         let sent = state.sent_code(token.id).map(|sent| &**sent);
         let at = Moment::new(self.submitter.clock.now_ms(), state.policy()).after(sent);
-        if !token.identifies_at(at.now_ms) {
+        if !state.identifies_caller(token, at.now_ms) {
             return Ok(None);
         }
         let secret = match sent {

@@ -7,8 +7,8 @@ use quorate_core::{Actor, Change, CodeKind, Revision, Standing, Token, TokenId, 
 use quorate_message::msg;
 
 use super::Helpdesk;
+use crate::administer::AdminError;
 use crate::administer::{Enrolment, TokenSpec};
-use crate::clients::error::AdminError;
 
 impl Helpdesk {
     /// What anyone who finds the phone could log in with: apps, passkeys, and codes that are sent to a number.

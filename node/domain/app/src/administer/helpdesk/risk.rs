@@ -8,7 +8,7 @@ use quorate_message::{FieldError, countries, msg};
 use strum::IntoEnumIterator;
 
 use super::Helpdesk;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 
 /// The part of a user's history that still counts.

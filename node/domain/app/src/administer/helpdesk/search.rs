@@ -18,8 +18,8 @@ use unicode_normalization::char::is_combining_mark;
 
 use super::Helpdesk;
 use super::story::{StoryError, newest};
+use crate::administer::AdminError;
 use crate::audit::{AuditFilter, AuditReader};
-use crate::clients::error::AdminError;
 use crate::limits;
 use crate::users::address::{self, SoughtEmail, SoughtNumber};
 

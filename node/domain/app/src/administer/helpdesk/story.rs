@@ -12,8 +12,8 @@ use quorate_core::{Actor, ClientId, Factor, Method, Permission, Reason, Refusal,
 use tokio::time::Instant;
 
 use super::Helpdesk;
+use crate::administer::AdminError;
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader};
-use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::Order;
 

@@ -6,7 +6,7 @@ use quorate_core::{Actor, Change, State, UserId, limits as core_limits};
 use tokio::time::Instant;
 
 use super::{CheckedRows, ImportStatus, Imports, Planned, PlannedObject, Staged};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// What to do with a row, according to the current state.

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal};
+use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal, SetUserAccess};
 use quorate_core::{
-    Actor, Change, LevelRule, Local, Permission, Refusal, ScopeLimit, State, Strength, Token, TokenKind, UserId,
+    Actor, Change, LevelRule, Local, Mfa, Permission, Refusal, ScopeLimit, State, Strength, Token, TokenKind, UserId,
     UserName, limits as core_limits,
 };
 use quorate_credentials::in_normal_form;
@@ -15,9 +15,9 @@ use quorate_seal::Field;
 use tokio::time::Instant;
 
 use super::{ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict};
+use crate::administer::AdminError;
 use crate::administer::users::local_attributes::{check_own_groups, check_own_language, check_scope};
 use crate::administer::{Material, TokenSpec};
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::ports::nt_hash_to_keep;
 use crate::users::address;
@@ -107,6 +107,16 @@ impl Imports {
         }
         if user.ends_ms.is_some() && !state.level().has(LevelRule::AccountEnds) {
             errors.add("ends_ms", msg::is_not_supported(), msg::level_too_low());
+        }
+        let mut self_enrolled = user
+            .addresses
+            .iter()
+            .filter(|(channel, _)| user.is_self_enrolled(*channel));
+        if let Some((channel, _)) = self_enrolled
+            .next()
+            .filter(|_| !state.level().has(LevelRule::StepUpOnRequest))
+        {
+            errors.add(channel.into_str(), msg::is_not_supported(), msg::level_too_low());
         }
         let mut channels = BTreeSet::new();
         for (channel, typed) in &user.addresses {
@@ -233,6 +243,11 @@ impl Imports {
         };
         let name = errors.finish_with(name)?;
         let id = *judged.users.get(&name).ok_or(AdminError::Conflict)?;
+        let ceilings = Vec::from_iter(
+            user.addresses
+                .iter()
+                .map(|(channel, _)| user.is_self_enrolled(*channel).then_some(Strength::SingleFactor)),
+        );
         let foreign_password = matches!(user.password, Some(ImportedPassword::Foreign(_)));
         let lane = Lane::ADMINISTRATION;
         let verifier = match user.password {
@@ -264,7 +279,7 @@ impl Imports {
                 local,
             }));
         }
-        for (channel, typed) in user.addresses {
+        for ((channel, typed), ceiling) in user.addresses.into_iter().zip(ceilings) {
             let spec = TokenSpec {
                 name: channel.into_str().to_owned(),
                 kind: TokenKind::Sent { channel },
@@ -272,7 +287,19 @@ impl Imports {
                 verified: Some(true),
                 ..TokenSpec::default()
             };
-            changes.push(Change::CreateToken(self.tokens.draft_token(id, Some(&name), spec).0));
+            let (mut create, _) = self.tokens.draft_token(id, Some(&name), spec);
+            create.ceiling = ceiling;
+            changes.push(Change::CreateToken(create));
+        }
+        if user.mfa_required {
+            changes.push(Change::SetUserAccess(SetUserAccess {
+                user: id,
+                expected: None,
+                role: None,
+                mfa: Some(Mfa::Required),
+                trust: None,
+                scopes: None,
+            }));
         }
         let has_ended = user
             .ends_ms

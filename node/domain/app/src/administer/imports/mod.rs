@@ -30,7 +30,7 @@ use zeroize::Zeroizing;
 
 use self::judge::CheckedRows;
 use super::{Submitter, TokenSpec, Tokens, Users};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 use crate::ports::Deps;
 use crate::ports::hash_queue::HashQueue;
@@ -57,6 +57,21 @@ pub struct ImportedUser {
     pub disabled: bool,
     /// The end date, in ms since 1970. One that has passed disables the user instead.
     pub ends_ms: Option<u64>,
+    /// Whether the user needs more than one factor to log in.
+    pub mfa_required: bool,
+    /// Whether the user entered the email address after a login with only the password.
+    pub mail_self_enrolled: bool,
+    /// The same for the phone number.
+    pub mobile_self_enrolled: bool,
+}
+
+impl ImportedUser {
+    fn is_self_enrolled(&self, channel: Channel) -> bool {
+        match channel {
+            Channel::Email => self.mail_self_enrolled,
+            Channel::Sms | Channel::Voice => self.mobile_self_enrolled,
+        }
+    }
 }
 
 /// An imported password.

@@ -58,6 +58,9 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
                 ],
                 language: "pt_BR".to_owned(),
                 ends_ms: None,
+                mfa_required: false,
+                mail_self_enrolled: false,
+                mobile_self_enrolled: false,
                 disabled: true,
             }),
             ImportRow::User(ImportedUser {
@@ -91,8 +94,8 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
     );
     assert_eq!(state.stock_count(), 1);
     let taken = world.admin.listings.export_users(ROOT, None, true).await.unwrap();
-    assert_eq!(taken[0].mobile.as_ref().unwrap().as_str(), "+491712345667");
-    assert_eq!(taken[0].mail.as_ref().unwrap().as_str(), "alice@example.org");
+    assert_eq!(taken[0].mobile.as_ref().unwrap().text.as_str(), "+491712345667");
+    assert_eq!(taken[0].mail.as_ref().unwrap().text.as_str(), "alice@example.org");
     let bobs = taken[1].verifier.as_ref().unwrap();
     assert!(bobs.matches(b"foreign", &mut quorate_seal::HashMemory::new()));
 
@@ -100,6 +103,28 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
     assert_eq!(gather(&world, &again, rows()).await, [const { RowVerdict::There }; 4]);
     let done = world.admin.imports.commit_import(ROOT, &again, false).await.unwrap();
     assert_eq!((done.users_created, done.users_there, done.tokens_there), (0, 2, 2));
+}
+
+#[tokio::test]
+async fn required_mfa_and_self_enrolled_addresses_are_imported_and_exported() {
+    let world = World::current();
+    let addresses = [(Channel::Sms, "+491712345667"), (Channel::Email, "carl@example.org")];
+    let carl = ImportedUser {
+        name: "carl".to_owned(),
+        addresses: addresses
+            .map(|(channel, text)| (channel, text.to_owned().into()))
+            .into(),
+        mfa_required: true,
+        mobile_self_enrolled: true,
+        ..ImportedUser::default()
+    };
+    let import = world.admin.imports.begin_import(ROOT).unwrap();
+    gather(&world, &import, vec![ImportRow::User(carl)]).await;
+    world.admin.imports.commit_import(ROOT, &import, false).await.unwrap();
+    let taken = world.admin.listings.export_users(ROOT, None, false).await.unwrap();
+    assert_eq!(taken[0].user.mfa, quorate_core::Mfa::Required);
+    let addresses = [&taken[0].mobile, &taken[0].mail];
+    assert_eq!(addresses.map(|it| it.as_ref().unwrap().is_self_enrolled), [true, false]);
 }
 
 #[tokio::test]

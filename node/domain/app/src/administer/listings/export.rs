@@ -6,27 +6,34 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use quorate_core::change::{ExportPassword, ExportToken, ExportUser};
+use quorate_core::change::{ExportEvidence, ExportPassword, ExportToken, ExportUser};
 use quorate_core::{
-    Actor, Change, Channel, Permission, Standing, State, Token, TokenId, TokenKind, User, UserId, UserName,
+    Actor, Change, Channel, LevelRule, Permission, Standing, State, Token, TokenId, TokenKind, User, UserId, UserName,
 };
 use quorate_seal::{Field, PasswordVerifier};
 use zeroize::Zeroizing;
 
 use super::Listings;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// An exported user.
 pub struct UserExportRow {
     pub user: Arc<User>,
     /// The user's email address: from the directory, or else where codes are sent.
-    pub mail: Option<Zeroizing<String>>,
+    pub mail: Option<ExportedAddress>,
     /// The user's phone number, found in the same way.
-    pub mobile: Option<Zeroizing<String>>,
+    pub mobile: Option<ExportedAddress>,
     /// The verifier of the local password, if it was requested and another product can use it. Never one that wraps
     /// another product's hash.
     pub verifier: Option<PasswordVerifier>,
+}
+
+/// An exported email address or phone number.
+pub struct ExportedAddress {
+    pub text: Zeroizing<String>,
+    /// Whether the user entered it after a login with only the password.
+    pub is_self_enrolled: bool,
 }
 
 /// An exported token.
@@ -131,6 +138,18 @@ impl Listings {
         Ok(())
     }
 
+    /// Audits an export of the evidence for this period, from level 6. It must not be handed out otherwise.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn export_evidence(&self, actor: Actor, since_ms: u64, until_ms: u64) -> Result<(), AdminError> {
+        if !self.submitter.state().level().has(LevelRule::AuditedEvidence) {
+            return Ok(());
+        }
+        let change = Change::ExportEvidence(ExportEvidence { since_ms, until_ms });
+        self.record_export(actor, vec![change]).await
+    }
+
     async fn record_export(&self, actor: Actor, changes: Vec<Change>) -> Result<(), AdminError> {
         match changes.is_empty() {
             true => Ok(()),
@@ -139,7 +158,12 @@ impl Listings {
     }
 
     fn taken_user(&self, state: &State, user: Arc<User>, with_passwords: bool) -> Result<UserExportRow, AdminError> {
-        let said = |text: &str| (!text.is_empty()).then(|| Zeroizing::new(text.to_owned()));
+        let said = |text: &str| {
+            (!text.is_empty()).then(|| ExportedAddress {
+                text: Zeroizing::new(text.to_owned()),
+                is_self_enrolled: false,
+            })
+        };
         let origin = user.origin.as_deref();
         let mail = match origin.and_then(|origin| said(&origin.mail)) {
             Some(mail) => Some(mail),
@@ -172,7 +196,7 @@ impl Listings {
         state: &State,
         user: UserId,
         is_wanted: impl Fn(Channel) -> bool,
-    ) -> Result<Option<Zeroizing<String>>, AdminError> {
+    ) -> Result<Option<ExportedAddress>, AdminError> {
         let sent = |token: &&Arc<Token>| matches!(token.kind, TokenKind::Sent { channel } if is_wanted(channel));
         let is_withdrawn = |token: &Token| {
             matches!(token.standing, Standing::Disabled | Standing::Lost) || token.expired_at(state.stamp().ms)
@@ -182,7 +206,10 @@ impl Listings {
             return Ok(None);
         };
         let address = self.submitter.open(Field::TokenSecret, token.id.0, &token.secret)?;
-        Ok(Some(Zeroizing::new(String::from_utf8_lossy(&address).into_owned())))
+        Ok(Some(ExportedAddress {
+            text: Zeroizing::new(String::from_utf8_lossy(&address).into_owned()),
+            is_self_enrolled: token.ceiling.is_some(),
+        }))
     }
 }
 

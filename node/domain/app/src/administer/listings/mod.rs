@@ -7,13 +7,13 @@ use std::sync::Arc;
 use quorate_core::change::SetView;
 use quorate_core::{Actor, Change, Permission, State, Token, TokenId, User};
 
-pub use self::export::{TokenExportPage, TokenExportRow, UserExportRow};
+pub use self::export::{ExportedAddress, TokenExportPage, TokenExportRow, UserExportRow};
 use super::Submitter;
+use crate::administer::AdminError;
 use crate::administer::lists::{
     GroupFilter, Listed, ListedGroup, ListedToken, ListedUser, TokenFilter, TokenOrder, UserFilter, UserOrder, Window,
     has_short_key,
 };
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::ports::LoginStatistics;
 

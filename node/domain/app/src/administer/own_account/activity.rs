@@ -6,9 +6,9 @@ use quorate_core::{Actor, DeviceId, UserId};
 
 use super::OwnAccount;
 use super::factors::require_fresh;
+use crate::administer::AdminError;
 use crate::administer::helpdesk::{newest, of_user, tell};
 use crate::administer::{LoginStory, NewTrip, StoryError};
-use crate::clients::error::AdminError;
 use crate::{AuditFilter, AuditQuery, AuditReader, LoginResult, Order, Session, limits};
 
 /// A user has said that a login was somebody else's.

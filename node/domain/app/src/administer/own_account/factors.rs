@@ -10,10 +10,10 @@ use zeroize::Zeroizing;
 
 use super::OwnAccount;
 use crate::Session;
+use crate::administer::AdminError;
 use crate::administer::tokens::lifecycle::off_by_s;
 use crate::administer::tokens::spec::phone_uri;
 use crate::administer::{Enrolment, Material, TokenSpec};
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::users::address::is_plain_email;
 

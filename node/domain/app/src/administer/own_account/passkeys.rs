@@ -14,8 +14,8 @@ use quorate_webauthn::Attestation;
 use super::OwnAccount;
 use super::factors::{checked, require_fresh};
 use crate::Session;
+use crate::administer::AdminError;
 use crate::administer::LockoutPolicy;
-use crate::clients::error::AdminError;
 use crate::users::webauthn::{Ceremony, Purpose, attested_model, token_id, wants_attestation};
 
 impl OwnAccount {

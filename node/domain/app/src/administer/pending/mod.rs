@@ -11,7 +11,7 @@ use quorate_message::Message;
 use tokio::time::Instant;
 
 use super::Submitter;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::cluster::jobs;
 use crate::limits;
 use crate::ports::{Clock, Proposed, Replica};

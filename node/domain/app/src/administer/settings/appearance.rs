@@ -5,7 +5,7 @@ use quorate_core::{Actor, Appearance, Change};
 use quorate_message::msg;
 
 use super::GlobalSettings;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 

@@ -4,7 +4,7 @@ use quorate_core::change::SetPolicy;
 use quorate_core::{Actor, Change, Policy, Revision};
 
 use super::GlobalSettings;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::Draft;
 
 impl GlobalSettings {

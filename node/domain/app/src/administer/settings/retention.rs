@@ -5,7 +5,7 @@ use quorate_core::{Actor, Change, Retention, Revision, limits as core_limits};
 use quorate_message::msg;
 
 use super::GlobalSettings;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 
 impl GlobalSettings {

@@ -11,7 +11,7 @@ use quorate_core::{
 use quorate_message::{FieldError, Message, msg};
 
 use super::GlobalSettings;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::ports::{CustomTemplates, Preview, WrittenText};
 

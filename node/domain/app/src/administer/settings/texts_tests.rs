@@ -3,9 +3,9 @@
 use quorate_core::TextPurpose::Login;
 use quorate_core::{Channel, Revision};
 
+use crate::administer::AdminError;
 use crate::administer::UserChange;
 use crate::administer::fixtures::{invalid_fields, named};
-use crate::clients::error::AdminError;
 use crate::ports::WrittenText;
 use crate::testing::{ROOT, World};
 

@@ -12,7 +12,7 @@ use quorate_core::{Actor, Change, Command, Fingerprint, PendingId, State};
 
 use self::replica::{Staged, StagingReplica};
 use super::{Administrator, Submitter};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::cluster::aad::aad_of;
 use crate::limits;
 use crate::ports::{Deps, Replica};

@@ -6,7 +6,7 @@ use quorate_analysis::lockout::{Lockouts, state_after};
 use quorate_core::{Actor, Change, State};
 
 use super::Submitter;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 
 tokio::task_local! {
     /// Set only within [`capture_preview`].

@@ -6,7 +6,7 @@ use quorate_analysis::lockout::{Lockouts, lockouts, state_after};
 use quorate_core::{Actor, Change, ScopeFilter, State};
 
 use super::Submitter;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// What to do if a change would lock out users.

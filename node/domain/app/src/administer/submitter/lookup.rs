@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_core::{Actor, Permission, Token, User, UserId};
 
 use super::Submitter;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 
 impl Submitter {
     /// Checks whether the actor currently has a permission. The log checks again; this check avoids wasted work and

@@ -4,7 +4,7 @@ use quorate_core::audit::Object;
 use quorate_core::{Change, Command, ConfiguredKind, State};
 
 use super::Submitter;
-use crate::clients::error::Referrers;
+use crate::administer::error::Referrers;
 use crate::limits;
 
 impl Submitter {

@@ -9,8 +9,8 @@ use tokio::time::Instant;
 
 use super::Submitter;
 use super::weakening::{is_policy_change, is_weakening_watched};
-use crate::clients::error::AdminError;
-use crate::clients::error::{not_undoable, unexpected};
+use crate::administer::AdminError;
+use crate::administer::error::{not_undoable, unexpected};
 use crate::limits;
 use crate::ports::{ProposeError, Proposed};
 

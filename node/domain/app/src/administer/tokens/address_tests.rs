@@ -5,9 +5,9 @@ use std::sync::Arc;
 use quorate_core::{Channel, DirectoryId, Policy, TokenKind, User};
 use quorate_message::msg;
 
+use crate::administer::AdminError;
 use crate::administer::fixtures::{create_office, synchronised_alice};
 use crate::administer::{InvitationRound, Material, RowOutcome, TokenSpec};
-use crate::clients::error::AdminError;
 use crate::limits;
 use crate::ports::{Clock, Message, Person, SendReason};
 use crate::testing::{ROOT, World, new_user, secret};
@@ -200,7 +200,7 @@ async fn an_export_prefers_a_verified_number_and_omits_a_disabled_one() {
     };
     let exported = async || {
         let users = admin.listings.export_users(ROOT, None, false).await.unwrap();
-        users[0].mobile.as_deref().cloned()
+        users[0].mobile.as_ref().map(|it| it.text.to_string())
     };
     add("+491712222222", false).await;
     add(NUMBER, true).await;

@@ -16,8 +16,8 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
+use crate::administer::AdminError;
 use crate::administer::{Enrolment, TokenSpec};
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 

@@ -18,8 +18,8 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use super::local_attributes::{LocalAttributes, check_own_groups, check_scope};
+use crate::administer::AdminError;
 use crate::administer::{AccessChange, Enrolment, Material, TokenSpec};
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::ports::Contact;

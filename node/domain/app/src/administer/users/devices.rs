@@ -4,7 +4,7 @@ use quorate_core::change::{RevokeDevice, RevokeDevices};
 use quorate_core::{Actor, Change, DeviceId, Revision, UserId};
 
 use super::Users;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 
 impl Users {
     /// Revokes a trusted device. Once this returns, no node waives a code for it, and earlier accepts that relied on it

@@ -18,8 +18,8 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use super::own_password::OwnPasswordChange;
+use crate::administer::AdminError;
 use crate::administer::LockoutPolicy;
-use crate::clients::error::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::users::passwords::add_broken;

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use quorate_core::audit::{AuditRecord, Entry};
 use quorate_core::{Failure, User};
 
+use crate::administer::AdminError;
 use crate::administer::fixtures::{create_office, invalid_fields, named, synchronised_alice};
 use crate::administer::{OwnPasswordChange, UserChange};
-use crate::clients::error::AdminError;
 use crate::ports::Contact;
 use crate::testing::{ROOT, World, secret};
 

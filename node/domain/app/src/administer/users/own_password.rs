@@ -12,7 +12,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::Users;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::limits;
 
 /// A user's request for a new password.

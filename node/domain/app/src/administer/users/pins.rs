@@ -10,7 +10,7 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Users;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 
 impl Users {
     /// Sets or removes a user's PIN. Challenges whose code was proven with the old PIN end.

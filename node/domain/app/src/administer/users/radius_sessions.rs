@@ -8,7 +8,7 @@ use quorate_core::{Actor, Change, ClientId, UserId};
 use quorate_message::{FieldError, msg};
 
 use super::Users;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::received::received_text;
 
 /// Which sessions to list.

@@ -5,7 +5,7 @@ use quorate_core::gate::ActiveSession;
 use quorate_core::{Actor, Change, SessionId, UserId};
 
 use super::Users;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 
 impl Users {
     /// The stored remembered logins of a user, the newest first. They show where the user has signed in, as the user's logins do.

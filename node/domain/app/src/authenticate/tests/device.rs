@@ -7,8 +7,8 @@ use quorate_core::change::RevokeDevice;
 use quorate_core::plan::Waiver;
 use quorate_core::{Change, Client, Command, Factor, Fingerprint, NodeId, User};
 
+use crate::administer::AdminError;
 use crate::authenticate::*;
-use crate::clients::error::AdminError;
 use crate::ports::Replica;
 use crate::testing::{Fault, INTERACTIVE, PASSWORD, ROOT, World, secret, user_with_password};
 

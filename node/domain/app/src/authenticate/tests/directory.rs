@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use quorate_core::{Client, Command, Directory, DirectorySettings, Factor, Failure, NodeId, Reason, User, UserName};
 
+use crate::administer::AdminError;
 use crate::administer::{SyncOrder, SyncReport};
 use crate::authenticate::{AccessRequest, Authenticator, Decision, Silence};
-use crate::clients::error::AdminError;
 use crate::clients::fields::Draft;
 use crate::limits;
 use crate::testing::{CONNECTION, PASSWORD, ROOT, TWO_STEP, World, directory, new_user, secret, user_with_password};

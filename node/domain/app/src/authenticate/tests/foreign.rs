@@ -9,9 +9,9 @@ use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::vpn::Gate;
+use crate::administer::AdminError;
 use crate::administer::{ImportRow, ImportedPassword, ImportedUser, OwnPasswordChange};
 use crate::authenticate::Decision;
-use crate::clients::error::AdminError;
 use crate::ports::Replica;
 use crate::testing::{ONE_STEP, ROOT, World, secret};
 

@@ -2,13 +2,15 @@
 //! anyone receives the data.
 
 use minicbor::{Decode, Encode};
+use quorate_message::utc;
 
 use crate::{
-    audit::ChangeKind,
+    audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, token::owner},
     stored::{permissions::Permission, state::State},
     values::{
         ids::{Revision, TokenId, UserId},
+        level::{Level, LevelRule},
         outcome::Refusal,
     },
 };
@@ -32,6 +34,15 @@ pub struct ExportPassword {
 pub struct ExportToken {
     #[n(0)]
     pub token: TokenId,
+}
+
+/// Exports the evidence for a period, in ms since 1970.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct ExportEvidence {
+    #[n(0)]
+    pub since_ms: u64,
+    #[n(1)]
+    pub until_ms: u64,
 }
 
 impl Decide for ExportUser {
@@ -62,6 +73,21 @@ impl Decide for ExportToken {
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let token = state.token(self.token).ok_or(Refusal::NotFound)?;
         Ok(Effect::of_token(token, Vec::new()))
+    }
+}
+
+impl Decide for ExportEvidence {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::ExportEvidence, Permission::ReadAudit)
+    }
+
+    fn decide(&self, _: &State, _: Revision) -> Result<Effect, Refusal> {
+        let period = format!("{} – {}", utc(self.since_ms), utc(self.until_ms));
+        Ok(Effect::new(Object::Audit, period, Vec::new()))
+    }
+
+    fn required_level(&self) -> Level {
+        LevelRule::AuditedEvidence.level()
     }
 }
 

@@ -112,7 +112,7 @@ fn use_up(state: &State, user: &User, proof: CodeProof) -> Result<Effect, Refusa
     let token = state.token(proof.token).ok_or(Refusal::Stale)?;
     require(token.user == user.id, Field::Owner)?;
     let (method, at) = (method::of_token(token), moment(state, token));
-    let is_current = token.revision == proof.revision && token.identifies_at(at.now_ms);
+    let is_current = token.revision == proof.revision && state.identifies_caller(token, at.now_ms);
     Refusal::Stale.unless(is_current && method.refuse(token, proof.used, at).is_none())?;
     let used = method.after(token, proof.used, at);
     let consumed = Event::Login(LoginEvent::CodeConsumed { token: token.id, used });

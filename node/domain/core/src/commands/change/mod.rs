@@ -50,7 +50,7 @@ pub use self::{
     device::{RevokeDevice, RevokeDevices},
     directory::ForgetPasswords,
     disconnect::DisconnectSession,
-    export::{ExportPassword, ExportToken, ExportUser},
+    export::{ExportEvidence, ExportPassword, ExportToken, ExportUser},
     helpdesk::{IdentifyCaller, ReplaceToken},
     local::SetLocal,
     machine::{CreateMachineToken, DeleteMachine, RevokeMachine, RevokeMachineToken},
@@ -246,6 +246,9 @@ with_changes!(with_dispatch, {
         /// Exports the secret of a token.
         #[n(54)]
         ExportToken(#[n(0)] ExportToken),
+        /// Exports the evidence for auditors.
+        #[n(940)]
+        ExportEvidence(#[n(0)] ExportEvidence),
         /// Records a request to a directory to change something about one of its users, or its result.
         #[n(55)]
         AskDirectory(#[n(0)] AskDirectory),

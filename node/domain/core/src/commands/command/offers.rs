@@ -6,7 +6,7 @@ use crate::{
         Evaluation, Method,
         verdict::{Subject, current},
     },
-    limits,
+    gate, limits,
     plan::{PlanSummary, Waiver},
     stored::{
         event::{Event, LoginEvent, SessionEvent, UserEvent},
@@ -18,7 +18,7 @@ use crate::{
     },
     values::{
         ids::{DeviceId, TokenId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::Verdict,
     },
 };
@@ -35,19 +35,58 @@ pub(crate) fn proof_of_accept(state: &State, event: &Event) -> Option<Proof> {
     else {
         return None;
     };
-    let subject = current(state, judged, state.stamp().ms)?;
-    if subject.plan.is_resumed() {
-        let (_, resumed) = state.network_session_by_tls(judged.facts.network.as_ref()?.session?)?;
-        return Some(resumed.proof.clone());
-    }
-    let proof = subject.proof(tokens, grounds)?;
-    Some(match subject.inherited() {
-        Some(earlier) => proof.joined(&earlier, state.level()),
-        None => proof,
-    })
+    current(state, judged, state.stamp().ms)?.whole_proof(tokens, grounds)
 }
 
 impl Subject<'_> {
+    /// Adds the gate's strength to the audit record, if these events end with an accept.
+    pub(super) fn note_strength(&self, events: &mut [Event]) {
+        if !self.state.level().has(LevelRule::OneStrength) {
+            return;
+        }
+        let Some((Event::Login(last), before)) = events.split_last_mut() else {
+            return;
+        };
+        let LoginEvent::LoginJudged {
+            tokens,
+            verdict: Verdict::Accept,
+            grounds,
+            ..
+        } = last
+        else {
+            return;
+        };
+        let proof = self.with_enrolled(self.whole_proof(tokens, grounds).unwrap_or_default(), before);
+        grounds.strength = Some(gate::strength(self.state, &self.plan, &proof));
+        grounds.weakness = gate::weakness(self.state, &self.plan, &proof);
+    }
+
+    fn whole_proof(&self, tokens: &[TokenId], grounds: &PlanSummary) -> Option<Proof> {
+        if self.plan.is_resumed() {
+            let (_, resumed) = self
+                .state
+                .network_session_by_tls(self.judged.facts.network.as_ref()?.session?)?;
+            return Some(resumed.proof.clone());
+        }
+        let proof = self.proof(tokens, grounds)?;
+        Some(match self.inherited() {
+            Some(earlier) => proof.joined(&earlier, self.state.level()),
+            None => proof,
+        })
+    }
+
+    /// The first code of a token that was enrolled in this login is part of the proof.
+    fn with_enrolled(&self, proof: Proof, events: &[Event]) -> Proof {
+        let enrolled = events.iter().find_map(|event| match event {
+            Event::User(UserEvent::TokenSaved(token)) if self.plan.enrols() => Some(token),
+            _ => None,
+        });
+        match enrolled {
+            Some(token) => proof.with(self.state, token),
+            None => proof,
+        }
+    }
+
     /// The session or the offer of one, if these events end with an accept.
     pub(super) fn session(&self, events: &[Event]) -> Option<Event> {
         let Some(Event::Login(LoginEvent::LoginJudged {
@@ -62,15 +101,9 @@ impl Subject<'_> {
         if !self.plan.kind().has_sessions() {
             return self.network_session(judged, tokens, grounds);
         }
-        // The first code of a token that was enrolled in this login is part of the proof.
-        let enrolled = events.iter().find_map(|event| match event {
-            Event::User(UserEvent::TokenSaved(token)) if self.plan.enrols() => Some(token),
-            _ => None,
-        });
-        let proof = self.proof(tokens, grounds).map(|proof| match enrolled {
-            Some(token) => proof.with(self.state, token),
-            None => proof,
-        });
+        let proof = self
+            .proof(tokens, grounds)
+            .map(|proof| self.with_enrolled(proof, events));
         let is_recalled_alone = judged.recalled_ms.is_some() && tokens.is_empty();
         let offer = SessionOffer {
             user: self.user?.id,

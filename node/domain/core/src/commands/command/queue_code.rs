@@ -196,7 +196,9 @@ impl QueueCode {
     fn for_helpdesk(&self, state: &State, actor: &Actor, now_ms: u64) -> Result<Decided, Refusal> {
         let token = self.token(state)?;
         actor.may_help(state, Permission::IdentifyCallers, token.user)?;
-        let user = state.user(token.user).filter(|_| token.identifies_at(now_ms));
+        let user = state
+            .user(token.user)
+            .filter(|_| state.identifies_caller(token, now_ms));
         let user = user.ok_or(Refusal::NotAllowed)?;
         let question = (token.kind == TokenKind::Push).then(|| PhoneQuestion::about_call(user, now_ms));
         Ok(queued(self.code, vec![self.queue(state, token, question, now_ms)?]))

@@ -144,6 +144,7 @@ fn is_guarded_object(state: &State, deleted: Object) -> bool {
         | Object::MachineToken(_)
         | Object::Policy
         | Object::Retention
+        | Object::Audit
         | Object::ClusterSettings
         | Object::Texts
         | Object::Appearance

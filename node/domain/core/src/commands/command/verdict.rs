@@ -75,6 +75,7 @@ pub(super) fn decide_final_verdict(
             check_age(judged, now_ms)?;
             let subject = current(state, judged, now_ms).ok_or(Refusal::Stale)?;
             let mut decided = renewing_login::hold(&subject, verdict(&subject)?)?;
+            subject.note_strength(&mut decided.events);
             decided.events.extend(subject.session(&decided.events));
             decided
         }

@@ -249,6 +249,7 @@ fn withdrawal(state: &State, change: &ChangeEntry) -> Option<Change> {
         configured_object!() => state.record(change.object)?.disabling(),
         Object::Policy
         | Object::Retention
+        | Object::Audit
         | Object::Configuration
         | Object::Appearance
         | Object::ClusterSettings
@@ -272,6 +273,7 @@ fn is_there(state: &State, object: Object) -> bool {
         Object::Device(id, _) => state.device(id).is_some(),
         Object::Policy
         | Object::Retention
+        | Object::Audit
         | Object::Configuration
         | Object::Appearance
         | Object::ClusterSettings

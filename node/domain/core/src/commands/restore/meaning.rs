@@ -110,6 +110,7 @@ impl ChangeKind {
             Kind::ExportUser               => Nothing,
             Kind::ExportPassword           => Nothing,
             Kind::ExportToken              => Nothing,
+            Kind::ExportEvidence           => Nothing,
             Kind::OrderDirectoryPassword   => Nothing,
             Kind::DirectoryPasswordSet     => Nothing,
             Kind::DirectoryPasswordRefused => Nothing,

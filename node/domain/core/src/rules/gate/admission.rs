@@ -19,7 +19,7 @@ pub struct Admission {
     pub(super) grantee: Grantee,
     pub(super) authenticated_ms: Option<u64>,
     pub(super) until_ms: u64,
-    pub(super) ceiling: Strength,
+    pub(super) strength: Strength,
     pub(super) shortfall: Option<Shortfall>,
     pub(super) stepped_up: Option<Strength>,
 }
@@ -40,7 +40,7 @@ impl Admission {
             grantee,
             authenticated_ms: None,
             until_ms: u64::MAX,
-            ceiling: Strength::PhishingResistant,
+            strength: Strength::SingleFactor,
             shortfall: None,
             stepped_up: None,
         }
@@ -72,10 +72,10 @@ impl Admission {
         self.authenticated_ms.map_or(now_ms, |at_ms| at_ms.min(now_ms))
     }
 
-    /// The highest strength that the client may be told about a remembered login, whatever its proof says. Only an
-    /// application that adds factors on request limits it.
-    pub fn ceiling(&self) -> Strength {
-        self.ceiling
+    /// The [strength](super::strength) of a remembered login, by the factors that were proven since
+    /// [`Self::authenticated_ms`]. The client is never told more.
+    pub fn strength(&self) -> Strength {
+        self.strength
     }
 
     /// Why the user was not asked for the strength that an [`super::Answer`] requests.

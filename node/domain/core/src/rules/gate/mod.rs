@@ -8,6 +8,7 @@
 //! - `login.rs`: factors that were proven just now.
 //! - `remembered.rs`: everything that stands in for a login later, and until when it is valid.
 //! - `revocation.rs`: what ends or suspends each kind of remembered login.
+//! - `strength.rs`: how strong a login is.
 //! - `equipment.rs`: computers and listed devices, which are not users.
 //! - `isolated.rs`: access that a node has granted without a quorum, when it returns.
 //! - `listing.rs`: the remembered logins of a user, for display.
@@ -25,9 +26,11 @@ mod listing;
 mod login;
 mod remembered;
 mod revocation;
+mod strength;
 
 use std::net::IpAddr;
 
+pub(crate) use self::strength::weakness;
 pub use self::{
     admission::{Admission, Grantee},
     isolated::IsolatedAccess,
@@ -35,6 +38,7 @@ pub use self::{
     login::Login,
     remembered::{Remembered, RememberedKind},
     revocation::{Effect, Trigger},
+    strength::strength,
 };
 use crate::{
     federation::Grant,
@@ -221,7 +225,7 @@ fn admit_remembered(
         require(is_recent, Reason::ConversationExpired)?;
         let authenticated_ms = plan.authenticated_ms(state, proof);
         Ok(Admission {
-            ceiling: plan.ceiling(state, proof, authenticated_ms),
+            strength: strength(state, &plan, &proof.since(authenticated_ms)),
             shortfall: plan.shortfall(),
             stepped_up: requested.filter(|it| plan.required_code().is_some_and(|code| code.strength == *it)),
             ..admission(Some(authenticated_ms))

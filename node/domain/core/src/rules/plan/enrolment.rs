@@ -50,6 +50,8 @@ impl Plan {
         // whose role comes from a group, so the password is not enough for them at the console either.
         let is_staff_elsewhere = user.role != Role::User && self.kind != ClientKind::Console;
         let needs_invitation = had_temporary
+            // A token that only the password has enrolled would not count.
+            || self.required_code.is_some()
             || !state.lets_password_enrol()
             || state.is_super_admin_of_directory(user)
             || user.mapped_role.is_some()

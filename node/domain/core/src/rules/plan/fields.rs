@@ -88,6 +88,11 @@ impl Plan {
         self.accepts_trust
     }
 
+    /// Whether a token proves no more than the login that enrolled it.
+    pub fn applies_ceilings(&self) -> bool {
+        self.applies_ceilings
+    }
+
     /// Whether anyone can enter codes here without the password. Wrong ones are then counted separately.
     pub fn is_open_to_guesses(&self) -> bool {
         self.is_open_to_guesses

@@ -7,7 +7,7 @@ use crate::{
     method,
     plan::{LoginContext, Plan, Refused},
     stored::{
-        records::{ClientKind, CodeKinds, Pins, Role, User},
+        records::{ClientKind, CodeKinds, Pins, Purpose, Role, User},
         state::State,
     },
     values::level::LevelRule,
@@ -78,7 +78,7 @@ impl Plan {
                 }
             });
         }
-        let is_unconfirmed = |user: &User| !user.password_origin().opens(user, state.policy());
+        let is_unconfirmed = |user: &User| !user.password_origin().counts_for(Purpose::Role(user, state.policy()));
         if self.kind.guards_staff() && self.follows_password() && context.user.is_some_and(is_unconfirmed) {
             self.refused.get_or_insert(Refused::UnconfirmedPassword);
         }

@@ -9,7 +9,7 @@
 //!
 //! 1. The rules choose an application (`choice`), and the kind of client says what it demands (`waivers`, `account`).
 //! 2. The login is offered the waivers that it qualifies for (`waivers`, `network`), or a first token (`enrolment`).
-//! 3. A user who requires MFA can add a demand (`on_request`). The guards check who logs in, and where (`guards`).
+//! 3. A user who requires MFA can add a demand (`required_mfa`). The guards check who logs in, and where (`guards`).
 //! 4. The client's request and the rating can add demands (`on_request`, `risk`, `step_up`). They try the strongest
 //!    candidate first, and fall back to one that the user can prove.
 //! 5. Earlier logins are offered as waivers: single sign-on (`sso`), or a device's last login (`network`).
@@ -40,6 +40,7 @@ mod passkeys;
 mod proof;
 mod questions;
 mod refused;
+mod required_mfa;
 mod risk;
 mod sso;
 mod step_up;
@@ -99,6 +100,9 @@ pub struct Plan {
     passkeys: Option<PasskeyPolicy>,
     mails_links: bool,
     accepts_trust: bool,
+    applies_ceilings: bool,
+    /// Whether the client has checked the password.
+    is_password_checked: bool,
     is_open_to_guesses: bool,
     /// Whether every factor can be waived, because the password that the client has checked is then enough.
     may_ask_nothing: bool,
@@ -172,6 +176,11 @@ fn usual_plan<'a>(
         takes_passkey: application.takes_passkey(),
         passkeys: application.passkeys.clone(),
         accepts_trust: may_trust && admits_trust && !application.refuses_trust,
+        applies_ceilings: match level.has(LevelRule::OneStrength) {
+            true => state.applies_ceilings(context.client),
+            false => application.applies_ceilings(),
+        },
+        is_password_checked: context.client_checks_password(level),
         application,
         typed_before: 0,
         deadline: None,

@@ -12,9 +12,10 @@ use crate::{
     risk::RiskAction,
     stored::{
         configured::{Factor, RiskPolicySettings},
-        records::{ClientKind, CodeKind, CodeKinds, Proof, ProvenCode, Strength, Token, TokenKind},
+        records::{ClientKind, CodeKind, CodeKinds, ProvenCode, Purpose, Strength, Token, TokenKind},
         state::State,
     },
+    values::level::LevelRule,
 };
 
 /// The code that gives a login its required strength.
@@ -36,26 +37,6 @@ pub enum Shortfall {
 }
 
 impl Plan {
-    /// Steps up a login that has one factor, if its user requires MFA. Returns whether it has done so.
-    pub(super) fn ask_for_required_mfa(&mut self, state: &State, context: &LoginContext<'_>) -> bool {
-        let is_required = self.may_step_up()
-            && context.user.is_some_and(|user| user.needs_mfa(state.policy()))
-            && self.has_first_factor(state, context);
-        if !is_required {
-            return false;
-        }
-        // A user without a suitable token is asked too, and so learns what is missing.
-        let plans = self.candidates(state, context, Source::RequiredMfa, Strength::MultiFactor);
-        let Some(plan) = plans
-            .into_iter()
-            .min_by_key(|plan| plan.find_shortfall(state, context).is_some())
-        else {
-            return false;
-        };
-        *self = plan;
-        true
-    }
-
     /// Applies the client's request, and then single sign-on and the rating.
     pub(super) fn with_request_and_rating(
         self,
@@ -63,8 +44,9 @@ impl Plan {
         context: &LoginContext<'_>,
         policy: Option<&RiskPolicySettings>,
     ) -> Plan {
-        let applies =
-            |it: &Strength| *it > Strength::SingleFactor && self.kind == ClientKind::LoginPage && self.may_step_up();
+        let takes_requests = self.kind == ClientKind::LoginPage
+            || (self.kind == ClientKind::SecondFactor && state.level().has(LevelRule::OneStrength));
+        let applies = |it: &Strength| *it > Strength::SingleFactor && takes_requests && self.may_step_up();
         let Some(strength) = context.requested.filter(applies) else {
             return self.with_rating(state, context, policy);
         };
@@ -99,7 +81,7 @@ impl Plan {
 
     fn as_requested(&self, state: &State, context: &LoginContext<'_>, strength: Strength) -> Result<Plan, Shortfall> {
         let mut shortfall = Shortfall::NotOffered;
-        for mut plan in self.candidates(state, context, Source::Request, strength) {
+        for mut plan in self.candidates(Source::Request, strength) {
             let found = plan.find_shortfall(state, context);
             plan.fit_to_client(state, context);
             // A token is of no use without its PIN, or if its mailbox or phone has reset the password.
@@ -118,7 +100,7 @@ impl Plan {
     pub fn accepts_enrolment(&self, token: &Token) -> bool {
         self.required_code.is_none_or(|required| {
             let is_for_it = required.kinds.iter().any(|it| it.of_token() == token.kind.code_kind());
-            !is_for_it || self.application.accept_self_enrolled || token.reaches(required.strength)
+            !is_for_it || !self.applies_ceilings || token.counts_for(Purpose::Strength(required.strength))
         })
     }
 
@@ -128,49 +110,39 @@ impl Plan {
             || (code.token.and_then(|id| state.token(id))).is_none_or(|it| self.accepts_enrolment(it))
     }
 
-    /// The most that the client may be told about the factors that were proven since this time, in ms since 1970.
-    pub fn ceiling(&self, state: &State, proof: &Proof, since_ms: u64) -> Strength {
-        if self.application.on_request.is_empty() {
-            return Strength::PhishingResistant;
-        }
-        let mut proof = proof.since(since_ms);
-        // Such a client has checked the password itself.
-        proof.has_password |= self.kind == ClientKind::SecondFactor;
-        match self.application.accept_self_enrolled {
-            true => Strength::of(&proof, None, state.level()),
-            false => Strength::within_ceilings(state, &proof),
-        }
-    }
-
     /// A login with nothing to prove is rejected, and an added code must not change that.
-    fn may_step_up(&self) -> bool {
-        !self.application.on_request.is_empty()
+    pub(super) fn may_step_up(&self) -> bool {
+        (!self.application.on_request.is_empty() || self.applies_ceilings)
             && !self.kind.controls_accounts()
             && !self.enrols
             && (!self.factors().is_empty() || self.has_certificate || self.may_ask_nothing)
     }
 
     /// Whether any code that the user holds would be a second kind of factor.
-    fn has_first_factor(&self, state: &State, context: &LoginContext<'_>) -> bool {
+    pub(super) fn has_first_factor(&self) -> bool {
         self.asks_for_password()
-            || self.has_certificate
-            || context.client_checks_password(state.level())
+            || self.follows_outside_factor()
             || self
                 .factors()
                 .contains(&Factor::Code(CodeKinds::of(&[CodeKind::Static])))
     }
 
+    /// Has this source demand every code, so that the login proves them itself.
+    pub(super) fn raise_codes(&mut self, source: Source) {
+        self.demands.raise_codes(source);
+        // A RADIUS client may still remember a station, or Wi-Fi would ask for a code at every roam.
+        self.accepts_trust &= !self.kind.has_browser();
+    }
+
     /// The plans that reach a strength: first with one of the application's own codes, then with an added one.
-    fn candidates(&self, state: &State, context: &LoginContext<'_>, source: Source, strength: Strength) -> Vec<Plan> {
-        let has_first_factor = self.has_first_factor(state, context);
+    pub(super) fn candidates(&self, source: Source, strength: Strength) -> Vec<Plan> {
+        let has_first_factor = self.has_first_factor();
         let is_enough = |kind: &CodeKind| match has_first_factor {
             true => Strength::of_kind(*kind) >= strength,
             false => *kind == CodeKind::Passkey && self.takes_passkey,
         };
         let mut raised = self.clone();
-        raised.demands.raise_codes(source);
-        // A RADIUS client may still remember a station, or Wi-Fi would ask for a code at every roam.
-        raised.accepts_trust &= !self.kind.has_browser();
+        raised.raise_codes(source);
         let mut codes = Vec::from_iter(raised.factors().iter().filter_map(|factor| factor.code_kinds()));
         if has_first_factor && raised.factors().len() < limits::FACTORS_PER_APPLICATION {
             codes.push(self.application.on_request);
@@ -204,7 +176,7 @@ impl Plan {
         plan
     }
 
-    fn find_shortfall(&self, state: &State, context: &LoginContext<'_>) -> Option<Shortfall> {
+    pub(super) fn find_shortfall(&self, state: &State, context: &LoginContext<'_>) -> Option<Shortfall> {
         let mut plan = self.clone();
         plan.offer_links(state, context);
         let works_here = |token: &Token| {

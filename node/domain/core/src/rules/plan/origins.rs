@@ -5,7 +5,7 @@
 use crate::{
     plan::Plan,
     stored::{
-        records::{ProvenCode, Token},
+        records::{ProvenCode, Purpose, Token},
         state::State,
     },
 };
@@ -14,7 +14,7 @@ impl Plan {
     /// Whether a token with this origin counts here.
     pub fn accepts_origin(&self, state: &State, token: &Token) -> bool {
         !self.checks_origin_of(token)
-            || (state.user(token.user)).is_some_and(|user| token.origin().opens(user, state.policy()))
+            || (state.user(token.user)).is_some_and(|user| token.counts_for(Purpose::Role(user, state.policy())))
     }
 
     pub(crate) fn checks_origin_of(&self, token: &Token) -> bool {

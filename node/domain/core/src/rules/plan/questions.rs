@@ -31,6 +31,11 @@ impl Plan {
         self.asks_for_password() || self.inherits_password()
     }
 
+    /// Whether the first factor is a password that the client has checked, or a certificate.
+    pub(crate) fn follows_outside_factor(&self) -> bool {
+        self.is_password_checked || self.has_certificate
+    }
+
     /// Whether the password that a machine or a second-factor-only client has checked is all that the login needs.
     pub fn is_proven_by_client(&self) -> bool {
         self.may_ask_nothing && self.factors().is_empty() && !self.enrols

@@ -31,8 +31,7 @@ impl Plan {
     /// factor, and so does a trusted browser, because a code was proven in it. Any other waived factor does not.
     pub(super) fn offer_waivers(&mut self, state: &State, context: &LoginContext<'_>) -> bool {
         // If the client checks passwords and nothing else is asked for, nothing remains to be proven, and the login fails.
-        let client_checks_password = context.client_checks_password(state.level());
-        if client_checks_password {
+        if self.is_password_checked {
             self.demands.offer(Waiver::CheckedByClient, |_| true);
         }
         let trusted = context.trusted(state.level());
@@ -44,7 +43,7 @@ impl Plan {
         if let Some(trusted) = trusted {
             self.offer_if_any_remains(Waiver::TrustedNetwork, trusted.waives);
         }
-        let has_several = is_multi_factor(self.factors(), client_checks_password);
+        let has_several = is_multi_factor(self.factors(), self.is_password_checked);
         let is_multi_factor = match self.kind {
             ClientKind::Radius => self.offer_for_network(state, context, has_several),
             ClientKind::Machine => {
@@ -61,6 +60,7 @@ impl Plan {
             | ClientKind::SecondFactor
             | ClientKind::Console => has_several,
         };
+        let is_multi_factor = self.narrow_to_mfa(state, context, is_multi_factor);
         self.offer_trusted_browser(state, context);
         is_multi_factor
     }
@@ -77,18 +77,25 @@ impl Plan {
     /// At AD FS, one of the codes must not be static, because that is the same kind of factor as the password. An
     /// administrator can still waive all of them.
     pub(super) fn ask_for_possession(&mut self, state: &State, context: &LoginContext<'_>) {
-        if !context.is_reported_as_mfa(state.level()) || !self.asks_for_code() {
-            return;
+        if context.is_reported_as_mfa(state.level()) && self.asks_for_code() && self.ask_for_held_code(true).is_none() {
+            self.refused.get_or_insert(Refused::MfaRequired);
         }
-        let known = CodeKinds::of(&[CodeKind::Static]);
+    }
+
+    /// Returns the kinds of one code that need not be static. With `narrows`, it is then no longer allowed to be.
+    pub(super) fn ask_for_held_code(&mut self, narrows: bool) -> Option<CodeKinds> {
+        let (known, mut held) = (CodeKinds::of(&[CodeKind::Static]), None);
         self.demands.edit_codes(|codes| {
             let others = codes.iter_mut().filter(|kinds| **kinds != known);
             // Nothing changes if one of them takes no static code anyway.
-            match others.min_by_key(|kinds| kinds.contains(CodeKind::Static)) {
-                Some(kinds) => *kinds = kinds.without(known),
-                None => self.refused = self.refused.or(Some(Refused::MfaRequired)),
+            if let Some(kinds) = others.min_by_key(|kinds| kinds.contains(CodeKind::Static)) {
+                held = Some(kinds.without(known));
+                if narrows {
+                    *kinds = kinds.without(known);
+                }
             }
         });
+        held
     }
 
     /// One code of a kind that can follow the PIN, and only once the PIN was right.

@@ -191,6 +191,8 @@ with_change_kinds!({
         ExportPassword,
         #[n(57)]
         ExportToken,
+        #[n(940)]
+        ExportEvidence,
         /// A directory is about to be asked to set a new password for one of its users.
         #[n(58)]
         OrderDirectoryPassword,
@@ -317,6 +319,9 @@ with_objects!({
         /// The configuration as a whole.
         #[n(350)]
         Configuration = 31,
+        /// The audit log.
+        #[n(940)]
+        Audit = 94,
     }
 });
 
@@ -326,6 +331,7 @@ impl fmt::Display for Object {
             Object::User(id) => id.fmt(f),
             Object::Token(id) => id.fmt(f),
             Object::Policy => f.write_str("policy"),
+            Object::Audit => f.write_str("audit"),
             Object::Retention => f.write_str("retention"),
             Object::ApiToken(id) => id.fmt(f),
             Object::ClusterSettings => f.write_str("cluster_settings"),

@@ -11,7 +11,9 @@ use crate::{
     risk::RiskAction,
     stored::{
         configured::{ApplicationId, ClientId, RuleId},
-        records::{Actor, AuthorityAct, Channel, KeyAct, LoginFacts, PhoneAnswer, Report, User, Waiver},
+        records::{
+            Actor, AuthorityAct, Channel, KeyAct, LoginFacts, PhoneAnswer, Report, Strength, User, Waiver, Weakness,
+        },
         state::State,
     },
     values::{
@@ -380,6 +382,11 @@ pub struct LoginEntry {
     /// What the risk policy did. The rating is among the facts.
     #[n(15)]
     pub risk: Option<RiskAction>,
+    /// How strong the login was; none for a reject, and below level 6.
+    #[n(16)]
+    pub strength: Option<Strength>,
+    #[n(17)]
+    pub weakness: Option<Weakness>,
 }
 
 /// Logins that were rejected beyond a budget.

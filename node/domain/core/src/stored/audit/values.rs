@@ -80,7 +80,7 @@ impl Values {
                 self.policy(state.policy());
                 self.console(state, state.console());
             }
-            Object::Configuration => {}
+            Object::Configuration | Object::Audit => {}
             Object::Appearance => self.appearance(state.appearance()),
             Object::ClusterSettings => self.cluster_settings(state.cluster_settings()),
             Object::Texts => self.texts(state),

@@ -9,8 +9,8 @@ use crate::{
     risk::PlaceTest,
     stored::{
         configured::{
-            ApplicationId, Behavior, Client, ClientId, ClientLabels, ConfiguredKind, Places, Rank, Record, Reference,
-            Settings,
+            Application, ApplicationId, Behavior, Client, ClientId, ClientLabels, ConfiguredKind, Places, Rank, Record,
+            Reference, Settings,
         },
         permissions::Permission,
         records::{AttributeKind, Cidr, EntryName, Group},

@@ -198,6 +198,8 @@ fn login_entry(judged: &Evaluation, tokens: &[TokenId], verdict: Verdict, ground
         recalled: judged.recalled_ms.is_some(),
         device: grounds.device,
         risk: grounds.risk,
+        strength: grounds.strength,
+        weakness: grounds.weakness,
         clock_s: grounds.clock_s,
         after_restore: grounds.after_restore,
         approvers: grounds.approvers[0].map(|_| grounds.approvers.into_iter().flatten().collect()),

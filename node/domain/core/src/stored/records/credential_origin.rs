@@ -1,4 +1,4 @@
-//! Where a credential comes from, and which roles it therefore opens (ADR 81).
+//! Where a credential comes from, and what it therefore counts for (ADR 81, ADR 85).
 //!
 //! Every token has an origin, so users and tokens store the issuer in one byte, and the rest among their rare fields.
 
@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 
 use crate::stored::{
     configured::ScopeId,
-    records::{Policy, Role, Token, User},
+    records::{Policy, Role, Strength, Token, User},
 };
 
 /// The origin of a token, a password or an address. The default is one that was not recorded, and opens every role.
@@ -15,6 +15,19 @@ pub struct CredentialOrigin {
     /// None for a credential from before level 5, and for a directory's password that was never set through Quorate.
     pub issuer: Option<Issuer>,
     pub details: OriginDetails,
+    /// The strength of the login that enrolled a token; none if it proves all that its kind can.
+    pub ceiling: Option<Strength>,
+}
+
+/// What a credential is presented for.
+#[derive(Debug, Clone, Copy)]
+pub enum Purpose<'a> {
+    /// The role and the scopes that its user has now.
+    Role(&'a User, &'a Policy),
+    /// A login of this strength, where ceilings apply.
+    Strength(Strength),
+    /// The helpdesk's check of a caller, where ceilings apply.
+    Caller,
 }
 
 /// Who chose a credential, or the one that enrolled it. The least trusted comes first.
@@ -63,8 +76,18 @@ impl CredentialOrigin {
         Self::from_parts(Some(issuer), None)
     }
 
-    /// Whether the credential counts for the role and the scopes that its user has now.
-    pub fn opens(&self, user: &User, policy: &Policy) -> bool {
+    /// Whether the credential counts for this purpose. No other code decides that.
+    pub fn counts_for(&self, purpose: Purpose<'_>) -> bool {
+        match purpose {
+            Purpose::Role(user, policy) => self.opens(user, policy),
+            // An address from a directory has no ceiling: the site has chosen to send codes there.
+            Purpose::Strength(strength) => self.ceiling.is_none_or(|ceiling| strength <= ceiling),
+            // The caller may get a temporary code, which enrols a token without a ceiling.
+            Purpose::Caller => self.counts_for(Purpose::Strength(Strength::MultiFactor)),
+        }
+    }
+
+    fn opens(&self, user: &User, policy: &Policy) -> bool {
         let Some(issuer) = self.issuer else {
             return true;
         };
@@ -94,12 +117,21 @@ impl CredentialOrigin {
         let is_confirmed = issuer.is_some() && self.opens(user, policy) && other.opens(user, policy);
         let confirmed_for = user.rank().filter(|_| is_confirmed);
         let details = OriginDetails { scopes, confirmed_for };
-        Self { issuer, details }
+        let ceiling = self.ceiling.into_iter().chain(other.ceiling).min();
+        Self {
+            issuer,
+            details,
+            ceiling,
+        }
     }
 
     fn from_parts(issuer: Option<Issuer>, details: Option<&OriginDetails>) -> Self {
         let details = details.cloned().unwrap_or_default();
-        Self { issuer, details }
+        Self {
+            issuer,
+            details,
+            ceiling: None,
+        }
     }
 
     fn into_parts(self) -> (Option<Issuer>, Option<Box<OriginDetails>>) {
@@ -122,10 +154,19 @@ impl Issuer {
 
 impl Token {
     pub fn origin(&self) -> CredentialOrigin {
-        CredentialOrigin::from_parts(self.issuer, self.origin_details.as_deref())
+        CredentialOrigin {
+            ceiling: self.ceiling,
+            ..CredentialOrigin::from_parts(self.issuer, self.origin_details.as_deref())
+        }
+    }
+
+    /// See [`CredentialOrigin::counts_for`].
+    pub fn counts_for(&self, purpose: Purpose<'_>) -> bool {
+        self.origin().counts_for(purpose)
     }
 
     pub fn set_origin(&mut self, origin: CredentialOrigin) {
+        self.ceiling = origin.ceiling;
         (self.issuer, self.origin_details) = origin.into_parts();
         self.rare.shrink();
     }

@@ -5,7 +5,10 @@ use minicbor::{Decode, Encode};
 use crate::{
     limits,
     risk::RiskAction,
-    stored::{configured::RuleId, records::SsoUse},
+    stored::{
+        configured::RuleId,
+        records::{SsoUse, Strength, Weakness},
+    },
     values::ids::{DeviceId, UserId},
 };
 
@@ -68,4 +71,7 @@ pub struct PlanSummary {
     pub asked_password: Option<bool>,
     /// Who has approved the login.
     pub approvers: [Option<UserId>; limits::APPROVALS_NEEDED],
+    /// How strong the login is, if it was accepted.
+    pub strength: Option<Strength>,
+    pub weakness: Option<Weakness>,
 }

@@ -5,10 +5,14 @@ use minicbor::{Decode, Encode};
 use crate::{
     federation::MfaRating,
     stored::{
-        records::{CodeKind, CodeKinds, CodeMethod, Proof, ProvenCode, Standing, Token, TokenKind},
+        configured::{Application, Client},
+        records::{CodeKind, CodeKinds, CodeMethod, Proof, ProvenCode, Purpose, Standing, Token, TokenKind},
         state::State,
     },
-    values::level::{Level, LevelRule},
+    values::{
+        ids::UserId,
+        level::{Level, LevelRule},
+    },
 };
 
 /// What a client can demand and be told. Each includes those before it.
@@ -22,6 +26,19 @@ pub enum Strength {
     /// MFA with a passkey.
     #[n(2)]
     PhishingResistant,
+}
+
+/// Why a login with a code has only one factor.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Weakness {
+    /// A static code is the same kind of factor as a password.
+    #[n(0)]
+    StaticCode,
+    /// The token was enrolled with only a password, and ceilings apply.
+    #[n(1)]
+    SelfEnrolled,
 }
 
 impl Strength {
@@ -41,8 +58,10 @@ impl Strength {
     /// The strength of a login if no token proves more than its ceiling. A token that is out of use proves nothing.
     pub fn within_ceilings(state: &State, proof: &Proof) -> Self {
         let is_reached = |strength: &Strength| {
-            let reaches =
-                |id| (state.token(id)).is_some_and(|it| it.standing == Standing::Enabled && it.reaches(*strength));
+            let reaches = |id| {
+                (state.token(id))
+                    .is_some_and(|it| it.standing == Standing::Enabled && it.counts_for(Purpose::Strength(*strength)))
+            };
             let counted = proof.with_codes_where(|code| code.token.is_none_or(reaches));
             Self::of(&counted, None, state.level()) >= *strength
         };
@@ -76,16 +95,43 @@ impl Strength {
     }
 }
 
+impl State {
+    /// Whether tokens prove no more than their ceilings at this client, from level 6. The application of a single login
+    /// cannot decide that, or a stricter rule would lift them.
+    pub fn applies_ceilings(&self, client: &Client) -> bool {
+        !self.kind_of(client).controls_accounts() && self.applications_at(client).any(Application::applies_ceilings)
+    }
+
+    /// Whether any application applies ceilings. Otherwise a self-enrolled token counts everywhere anyway.
+    pub fn has_ceilings(&self) -> bool {
+        self.applications().any(|it| it.applies_ceilings())
+    }
+
+    /// Whether this token proves to the helpdesk who is calling.
+    pub fn identifies_caller(&self, token: &Token, now_ms: u64) -> bool {
+        let is_limited = || self.level().has(LevelRule::OneStrength) && self.has_ceilings();
+        token.identifies_at(now_ms) && (token.counts_for(Purpose::Caller) || !is_limited())
+    }
+
+    /// Whether the user has a token that would prove who is calling, if it were not self-enrolled.
+    pub fn ignores_token_of_caller(&self, user: UserId, now_ms: u64) -> bool {
+        let mut tokens = self.tokens_of(user);
+        tokens.any(|token| token.identifies_at(now_ms) && !self.identifies_caller(token, now_ms))
+    }
+}
+
+impl Application {
+    /// Whether it adds codes on request, and does not accept self-enrolled tokens for them.
+    pub(crate) fn applies_ceilings(&self) -> bool {
+        !self.on_request.is_empty() && !self.accept_self_enrolled
+    }
+}
+
 impl Token {
     /// Whether it is an invitation or a temporary code, after which a new token has no ceiling. Without these, no one
     /// could get a first passkey. An invitation to a self-enrolled address does not count.
     pub fn is_handed_out(&self) -> bool {
         matches!(self.kind, TokenKind::Registration | TokenKind::Temporary { .. }) && self.ceiling.is_none()
-    }
-
-    /// Whether its ceiling allows this strength.
-    pub fn reaches(&self, strength: Strength) -> bool {
-        self.ceiling.is_none_or(|ceiling| strength <= ceiling)
     }
 }
 

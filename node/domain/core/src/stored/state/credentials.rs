@@ -2,7 +2,7 @@
 
 use crate::{
     stored::{
-        records::{CredentialOrigin, Role, Token, User},
+        records::{CredentialOrigin, Purpose, Role, Token, User},
         state::State,
     },
     values::{ids::UserId, level::LevelRule},
@@ -58,7 +58,7 @@ impl State {
             }
         }
         let rated = found.into_iter().map(|(kind, origin)| {
-            let status = match origin.opens(user, self.policy()) {
+            let status = match origin.counts_for(Purpose::Role(user, self.policy())) {
                 false => CredentialStatus::Unconfirmed,
                 true if origin == CredentialOrigin::default() => CredentialStatus::Unreviewed,
                 true => CredentialStatus::Accepted,

@@ -1,6 +1,9 @@
 //! An intruder who issues every command that might help, and waits for what administrators do routinely.
 
-use std::{collections::BTreeSet, rc::Rc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    rc::Rc,
+};
 
 use quorate_analysis::weakest::{Capabilities, Capability};
 use quorate_core::{Channel, CodeKind, Issuer, ResetAddress, ResetId, ResetStage, Role, Standing, Strength, plan};
@@ -37,6 +40,8 @@ pub struct Reached {
     /// The strengths that clients have requested and been told.
     pub step_ups: BTreeSet<(&'static str, Strength)>,
     pub has_own_token: bool,
+    /// The most that each client is told without a request. Only [`Intruder::search_all`] finds it.
+    pub strengths: BTreeMap<&'static str, Strength>,
 }
 
 impl Intruder {
@@ -62,8 +67,17 @@ impl Intruder {
         }
     }
 
-    /// Tries every sequence of actions.
+    /// Tries every sequence of actions, until every client is reached.
     pub fn search(self) -> Reached {
+        self.explore(false)
+    }
+
+    /// Tries every sequence of actions, and notes the strength of each login.
+    pub fn search_all(self) -> Reached {
+        self.explore(true)
+    }
+
+    fn explore(self, notes_strengths: bool) -> Reached {
         let (layout, mut reached, mut seen) = (self.layout.clone(), Reached::default(), BTreeSet::new());
         let requests = step_up::requests(&self);
         let mut open = vec![self];
@@ -80,6 +94,10 @@ impl Intruder {
             for door in &layout.doors {
                 for mut login in at.entries(door) {
                     reached.clients.insert(door.name);
+                    if notes_strengths && let Some(strength) = step_up::told(&login) {
+                        let best = reached.strengths.entry(door.name).or_insert(strength);
+                        *best = strength.max(*best);
+                    }
                     if door.controls_account() {
                         let session = layout.unique("session");
                         let line = login.session_line(&session);
@@ -96,6 +114,7 @@ impl Intruder {
             }
             if (reached.clients.len(), reached.step_ups.len()) == (layout.doors.len(), requests.len())
                 && reached.has_own_token
+                && !notes_strengths
             {
                 break;
             }

@@ -8,6 +8,7 @@
 //! - An intruder keeps what a login leaves behind, and replays it elsewhere and after an event (`replays`, `events`).
 //! - A forged MAC address or a computer's certificate never stands for the victim (`equipment`).
 //! - No chain of enrolments makes a login stronger than the things behind it (`step_up`).
+//! - Tightening never helps an intruder, and every report of a login has one strength (`strength`).
 //! - A client's word that it has checked the password counts nowhere else (`second_factor`).
 //! - An isolated node opens nothing more, and accepts no code that works elsewhere (`isolation`).
 //! - An intruder with the admin role tries to become a super admin (`admin`).
@@ -36,6 +37,7 @@ mod second_factor;
 mod site;
 mod staff;
 mod step_up;
+mod strength;
 
 use std::{
     collections::BTreeMap,
@@ -48,7 +50,8 @@ use std::{
 };
 
 use quorate_analysis::weakest::{Capabilities, Capability, Way, weakest};
-use quorate_core::{ClientId, Strength};
+use quorate_core::{ClientId, Level, Strength};
+use strum::IntoEnumIterator;
 
 use self::{actions::Intruder, coverage::Coverage, doors::Door, site::Site};
 use crate::script::words::id;
@@ -72,7 +75,7 @@ fn search(seeds: u64) -> Coverage {
     let (seeds, most) = (number("QUORATE_SEEDS", seeds), number("QUORATE_VIOLATIONS", 1));
     let (next, violations, seen) = (AtomicU64::new(1), Mutex::new(BTreeMap::new()), Coverage::default());
     let work = || {
-        let empty = Site::empty(seen.clone());
+        let empty = Site::empty(Level::CURRENT, seen.clone());
         while (violations.lock().unwrap().len() as u64) < most {
             let seed = next.fetch_add(1, Ordering::Relaxed);
             if seed > seeds {
@@ -112,6 +115,16 @@ fn experiment(site: &mut Site, seed: u64) -> Result<(), String> {
         compare_new_account(site)?;
         *site = start;
     }
+    let start = site.clone();
+    match site
+        .dice
+        .choose(strength::Tightening::iter())
+        .filter(|_| !seed.is_multiple_of(4))
+    {
+        Some(tightening) => strength::check_tightening(site, tightening)?,
+        None => strength::check_agreement(site)?,
+    }
+    *site = start;
     match site.dice.roll(10) {
         0..2 => compare(site),
         2..4 => promises::check(site),

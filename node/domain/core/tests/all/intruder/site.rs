@@ -121,9 +121,9 @@ impl Layout {
 
 impl Site {
     /// What all sites have.
-    pub fn empty(seen: Coverage) -> Site {
+    pub fn empty(level: Level, seen: Coverage) -> Site {
         let mut site = Site {
-            world: World::at(Level::CURRENT),
+            world: World::at(level),
             history: Vec::new(),
             dice: Dice(0),
             layout: Rc::new(Layout {

@@ -113,7 +113,7 @@ impl Intruder {
                 Some(with_session(door, login)?.logins(door, visit, &format!("{OWN_SESSION} {request}")))
             });
         let mut logins = direct.chain(by_session.flatten());
-        let is_told = logins.any(|login| told(login) >= Some(strength));
+        let is_told = logins.any(|login| told(&login) >= Some(strength));
         if is_told {
             self.layout.seen.add(Case::StepUp);
         }
@@ -122,12 +122,11 @@ impl Intruder {
 }
 
 /// None if the login leads to no session that the gate admits.
-fn told(login: Login) -> Option<Strength> {
-    let (begin, mut world) = (login.session_line("stepped"), login.intruder.world);
+pub fn told(login: &Login) -> Option<Strength> {
+    let (begin, mut world) = (login.session_line("stepped"), login.intruder.world.clone());
     world.answer(&begin);
     let (state, now_ms) = (&world.state, world.now_ms);
     let session = state.session_at(victim(), SessionId(id("stepped")), now_ms)?;
     let basis = Basis::Remembered(Remembered::Session(session), Requester::Original);
-    let ceiling = admit(state, basis, now_ms).ok()?.ceiling();
-    Some(Strength::of(session.proof.as_ref()?, None, state.level()).min(ceiling))
+    Some(admit(state, basis, now_ms).ok()?.strength())
 }

@@ -347,6 +347,10 @@ pub fn changes() -> Vec<Change> {
         Change::ExportUser(ExportUser { user }),
         Change::ExportPassword(ExportPassword { user }),
         Change::ExportToken(ExportToken { token }),
+        Change::ExportEvidence(quorate_core::change::ExportEvidence {
+            since_ms: 1_000,
+            until_ms: 2_000,
+        }),
         Change::SetView(SetView {
             user,
             list: "people".into(),

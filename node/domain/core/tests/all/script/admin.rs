@@ -346,6 +346,10 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "delete-token" => Change::DeleteToken(DeleteToken { token, expected }),
         "export-user" => Change::ExportUser(ExportUser { user }),
         "export-password" => Change::ExportPassword(ExportPassword { user }),
+        "export-evidence" => Change::ExportEvidence(quorate_core::change::ExportEvidence {
+            since_ms: 0,
+            until_ms: super::START_MS,
+        }),
         "export-token" => Change::ExportToken(ExportToken { token }),
         "ask-directory" => Change::AskDirectory(AskDirectory {
             user,

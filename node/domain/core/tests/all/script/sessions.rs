@@ -142,7 +142,7 @@ impl World {
                     let shortfall = admission.shortfall().map(|it| format!(": {it:?}")).unwrap_or_default();
                     return self.say(format_args!(
                         "admitted, at most {}{shortfall}",
-                        admission.ceiling().acr()
+                        admission.strength().acr()
                     ));
                 }
                 return self.say(

@@ -158,6 +158,8 @@ impl Builder<'_> {
         self.with_any("nas_identifier", facts.nas_identifier.as_deref().map(printable));
         self.with_any("rule", login.rule.map(|id| name_of(state, id)));
         self.with_any("waiver", login.waiver.map(|waiver| waiver.into_str()));
+        self.with_any("strength", login.strength.map(|strength| strength.acr()));
+        self.with_any("weakness", login.weakness.map(|weakness| weakness.into_str()));
         self.with_any("device", login.device);
         self.with_any("clock_ahead_s", login.clock_s);
         self.with_any("not_valid_yet", login.after_restore.then_some("after a restore"));

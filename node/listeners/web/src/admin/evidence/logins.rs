@@ -1,24 +1,25 @@
 //! Whether an accepted login had a second factor, and why not.
 //!
-//! Caveat: a record does not say whether the client has checked a password, whether one came before a QR code, or
-//! whether a code was static. That is taken from today's state.
+//! From level 6, a record has the gate's strength. That of an older one is estimated from today's state.
 
 use quorate_core::audit::{Entry, LoginEntry, MachineAct, RelayedKind, ReportKind};
 use quorate_core::plan::Waiver;
-use quorate_core::{ClientId, CodeKind, Method, State, Verdict};
+use quorate_core::{ClientId, CodeKind, Method, State, Strength, Verdict, Weakness};
 
-use self::Strength::{Delegated, Mfa, Remembered, Single};
+use self::Class::{Delegated, Mfa, Remembered, Single};
 
 /// One accepted login, or several that share a record.
 pub(super) struct Accepted {
     pub(super) client: ClientId,
     pub(super) count: u64,
-    pub(super) strength: Strength,
+    pub(super) class: Class,
+    /// Whether the class depends on today's settings and tokens.
+    pub(super) is_estimated: bool,
 }
 
 /// What a login has proven. All but the first have the reason.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Strength {
+pub(super) enum Class {
     Mfa,
     Single(&'static str),
     /// It relies on an earlier login, which is counted by itself.
@@ -27,47 +28,53 @@ pub(super) enum Strength {
     Delegated(&'static str),
 }
 
-/// Logins by strength.
+/// Logins by class.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Tally([u64; 4]);
+pub(super) struct Tally {
+    counts: [u64; 4],
+    estimated: u64,
+}
 
 impl Accepted {
     pub(super) fn of(state: &State, entry: &Entry) -> Option<Self> {
-        let (client, count, strength) = match entry {
+        let (client, count, class) = match entry {
             Entry::Login(login) if login.verdict == Verdict::Accept && login.client != ClientId::RESET => {
                 (login.client, 1, of_login(state, login))
             }
             Entry::Relayed(relayed) if relayed.verdict == Verdict::Accept => {
-                let strength = match relayed.kind {
+                let class = match relayed.kind {
                     RelayedKind::ExemptBind => Single("Exempt service account"),
                     RelayedKind::Proxied(_) => Delegated("Proxied to an upstream"),
                     RelayedKind::Computer => Single("Computer certificate"),
                     RelayedKind::MacBypass => Single("Listed MAC address"),
                 };
-                (relayed.client, relayed.logins.unwrap_or(1), strength)
+                (relayed.client, relayed.logins.unwrap_or(1), class)
             }
             Entry::Machine(machine) => {
                 let MachineAct::Reported(logon) = &machine.act else {
                     return None;
                 };
-                let strength = match logon.how {
+                let class = match logon.how {
                     ReportKind::Offline => Mfa,
                     ReportKind::Emergency => Single("Emergency account of a machine"),
                     ReportKind::Unprotected => Single("The machine did not enforce MFA"),
                 };
-                (machine.client, 1, strength)
+                (machine.client, 1, class)
             }
             _ => return None,
         };
         Some(Self {
             client,
             count,
-            strength,
+            class,
+            is_estimated: matches!(entry, Entry::Login(login) if login.strength.is_none()),
         })
     }
 }
 
-fn of_login(state: &State, login: &LoginEntry) -> Strength {
+/// The strength of a record from below level 6. It does not say whether the client has checked a password, whether one
+/// came before a QR code, or whether a code was static.
+fn estimate(state: &State, login: &LoginEntry) -> (Strength, Option<Weakness>) {
     let (method, codes) = (login.facts.method, login.tokens.len());
     let mut kinds = login
         .tokens
@@ -89,12 +96,32 @@ fn of_login(state: &State, login: &LoginEntry) -> Strength {
         Method::Passkey | Method::OneStep | Method::TwoStep | Method::SingleSignOn | Method::Certificate => true,
         Method::Resumed => false,
     };
+    if is_static && method != Method::Certificate {
+        (Strength::SingleFactor, Some(Weakness::StaticCode))
+    } else if codes + usize::from(has_other_factor) > 1 {
+        (Strength::MultiFactor, None)
+    } else {
+        (Strength::SingleFactor, None)
+    }
+}
+
+fn of_login(state: &State, login: &LoginEntry) -> Class {
+    let (strength, weakness) = match login.strength {
+        Some(strength) => (strength, login.weakness),
+        None => estimate(state, login),
+    };
+    let (method, has_code) = (login.facts.method, !login.tokens.is_empty());
     // A record has only the first waiver, which may be that of a certificate.
     let is_station = login.facts.network.as_ref().is_some_and(|it| it.is_remembered);
+    let is_waived = matches!(
+        login.waiver,
+        Some(Waiver::Device | Waiver::SingleSignOn | Waiver::Resumed | Waiver::Station)
+    );
+    let is_remembered = !has_code && (is_waived || is_station || method == Method::Resumed);
     match login.waiver {
-        // A static code is the same kind of factor as a password.
-        _ if is_static && method != Method::Certificate => Single("Static code"),
-        _ if codes + usize::from(has_other_factor) > 1 => Mfa,
+        _ if weakness == Some(Weakness::StaticCode) => Single("Static code"),
+        _ if weakness == Some(Weakness::SelfEnrolled) => Single("Self-enrolled token"),
+        _ if strength > Strength::SingleFactor && !is_remembered => Mfa,
         Some(Waiver::Migration) => Single("Grace period before enrolment"),
         Some(Waiver::TrustedNetwork) => Single("Trusted network"),
         _ if method == Method::Resumed => Remembered("Resumed TLS session"),
@@ -105,7 +132,7 @@ fn of_login(state: &State, login: &LoginEntry) -> Strength {
         Some(Waiver::Upstream) => Delegated("Token at a migration upstream"),
         Some(Waiver::Certificate) => Single("Only a certificate was required"),
         Some(Waiver::CheckedByClient) | None => Single(match method {
-            _ if codes > 0 => "Only a code was required",
+            _ if has_code => "Only a code was required",
             Method::Certificate => "Only a certificate was required",
             Method::TwoStep => "First token enrolled with the password",
             _ => "Only a password was required",
@@ -113,7 +140,7 @@ fn of_login(state: &State, login: &LoginEntry) -> Strength {
     }
 }
 
-impl Strength {
+impl Class {
     /// Its column of a tally, and the reason.
     pub(super) fn words(self) -> [&'static str; 2] {
         let (place, reason) = self.parts();
@@ -131,29 +158,45 @@ impl Strength {
 }
 
 impl Tally {
-    pub(super) const COLUMNS: [&'static str; 6] = ["MFA", "Single factor", "Remembered", "Upstream", "Total", "MFA %"];
+    pub(super) const COLUMNS: [&'static str; 7] = [
+        "MFA",
+        "Single factor",
+        "Remembered",
+        "Upstream",
+        "Total",
+        "MFA %",
+        "Estimated",
+    ];
 
     pub(super) fn of(accepted: &Accepted) -> Self {
         let mut counts = [0; 4];
-        counts[accepted.strength.parts().0] = accepted.count;
-        Self(counts)
-    }
-
-    pub(super) fn include(&mut self, other: Self) {
-        for (own, other) in self.0.iter_mut().zip(other.0) {
-            *own += other;
+        counts[accepted.class.parts().0] = accepted.count;
+        Self {
+            counts,
+            estimated: if accepted.is_estimated { accepted.count } else { 0 },
         }
     }
 
+    pub(super) fn include(&mut self, other: Self) {
+        for (own, other) in self.counts.iter_mut().zip(other.counts) {
+            *own += other;
+        }
+        self.estimated += other.estimated;
+    }
+
     pub(super) fn share_of_mfa(self) -> String {
-        format!("{} of {}", self.0[0], self.0.iter().sum::<u64>())
+        format!("{} of {}", self.counts[0], self.counts.iter().sum::<u64>())
     }
 
     pub(super) fn row(self, name: &str) -> Vec<String> {
-        let total: u64 = self.0.iter().sum();
+        let total: u64 = self.counts.iter().sum();
         let mut row = vec![name.to_owned()];
-        row.extend(self.0.map(|count| count.to_string()));
-        row.extend([total.to_string(), percent(self.0[0], total)]);
+        row.extend(self.counts.map(|count| count.to_string()));
+        row.extend([
+            total.to_string(),
+            percent(self.counts[0], total),
+            self.estimated.to_string(),
+        ]);
         row
     }
 }

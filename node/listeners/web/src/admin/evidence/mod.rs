@@ -47,11 +47,19 @@ pub(crate) async fn export(call: Call<Nothing>) -> Answer<Binary> {
     let turn = site.evidence_turns.clone().try_acquire_owned();
     let turn = turn.map_err(|_| Failure::new(ProblemKind::Overloaded).detail(msg::evidence_in_progress()))?;
     tracing::info!(actor = %quorate_app::actor_id(actor), since_ms, until_ms, "exporting evidence");
+    let has_quorum = site.replica.commit_status().has_quorum;
+    // Without a quorum nothing can be recorded. The page then says that it may be incomplete.
+    if has_quorum {
+        site.administrator
+            .listings
+            .export_evidence(actor, since_ms, until_ms)
+            .await?;
+    }
     let evidence = Evidence {
         actor,
         period_ms: since_ms..until_ms,
         now_ms: site.clock.now_ms(),
-        has_quorum: site.replica.commit_status().has_quorum,
+        has_quorum,
         deadline: Instant::now() + limits::EVIDENCE,
         site,
     };

@@ -58,7 +58,7 @@ fn omissions(evidence: &Evidence, state: &State, gaps: &[AuditGap]) -> Vec<Strin
     if let Some(scopes) = evidence.actor.scopes(state) {
         all.push(format!(
             "This export covers only the users who are in these scopes today: {}. It leaves out all other users, \
-             the names of other staff, API tokens, and the configuration with its changes and exemptions.",
+             the names of other staff, the list of API tokens, and the configuration with its changes and exemptions.",
             state.scope_names(scopes).join(", ")
         ));
     }

@@ -8,8 +8,8 @@ use quorate_core::{Actor, ClientId, Role, State, UserId};
 use quorate_message::utc;
 
 use super::archive::{Archive, Section, Sheet};
-use super::logins::{Accepted, Strength, Tally};
-use super::today::groups;
+use super::logins::{Accepted, Class, Tally};
+use super::today::{groups, yes_no};
 use crate::admin::{audit::shape, name_of};
 
 const LOGIN_COLUMNS: &[&str] = &[
@@ -22,6 +22,7 @@ const LOGIN_COLUMNS: &[&str] = &[
     "Class",
     "Reason",
     "Logins",
+    "Estimated",
 ];
 const ACTION_COLUMNS: &[&str] = &[
     "Record",
@@ -39,7 +40,7 @@ pub(super) struct Period<'a> {
     state: &'a State,
     by_client: BTreeMap<ClientId, Tally>,
     by_user: BTreeMap<UserId, Tally>,
-    by_reason: BTreeMap<Strength, u64>,
+    by_reason: BTreeMap<Class, u64>,
     /// By actor and action.
     by_actor: BTreeMap<(String, String), u64>,
     logins: Sheet<'a>,
@@ -82,11 +83,11 @@ impl<'a> Period<'a> {
         if let Some(id) = id.filter(|id| self.state.user(*id).is_some()) {
             self.by_user.entry(id).or_default().include(tally);
         }
-        if accepted.strength == Strength::Mfa {
+        if accepted.class == Class::Mfa {
             return;
         }
-        *self.by_reason.entry(accepted.strength).or_default() += accepted.count;
-        let (shown, [class, reason]) = (shape::record(self.state, record), accepted.strength.words());
+        *self.by_reason.entry(accepted.class).or_default() += accepted.count;
+        let (shown, [class, reason]) = (shape::record(self.state, record), accepted.class.words());
         self.logins.push([
             record.seq.to_string(),
             utc(record.at_ms),
@@ -97,14 +98,15 @@ impl<'a> Period<'a> {
             class.to_owned(),
             reason.to_owned(),
             accepted.count.to_string(),
+            yes_no(accepted.is_estimated).to_owned(),
         ]);
     }
 
     pub(super) fn sections(self) -> Vec<Section> {
         let (clients, groups) = (self.clients(), self.groups());
         let mut reasons = self.archive.sheet("period-reasons", &["Class", "Reason", "Logins"]);
-        for (strength, count) in self.by_reason {
-            let [class, reason] = strength.words();
+        for (class, count) in self.by_reason {
+            let [class, reason] = class.words();
             reasons.push([class, reason, count.to_string().as_str()]);
         }
         let mut staff = self.archive.sheet("period-staff", &["Actor", "Action", "Times"]);
@@ -140,9 +142,8 @@ impl<'a> Period<'a> {
         }
         let lead = "Accepted logins. MFA means two factors or a passkey; invitations and temporary codes count as \
                     factors. A remembered login relies on an earlier one. An upstream does not report its factors. \
-                    Whether a client checks passwords itself, or asks for one before a QR code, is taken from \
-                    today's settings. A static code is no second factor, but a deleted one cannot be told from \
-                    other codes.";
+                    A static code is no second factor. The class of an estimated login comes from today's settings \
+                    and tokens, because it was recorded before cluster level 6.";
         sheet
             .finish("MFA coverage by client", lead)
             .with_figure("Logins with MFA", all.share_of_mfa())

@@ -119,6 +119,6 @@ fn factors(state: &State, user: &User, now_ms: u64) -> Vec<&'static str> {
     kinds.chain(passkey).map(|kind| kind.into_str()).collect()
 }
 
-fn yes_no(value: bool) -> &'static str {
+pub(super) fn yes_no(value: bool) -> &'static str {
     if value { "yes" } else { "no" }
 }

@@ -154,6 +154,7 @@ fn entry(employee: &Employee) -> Person {
         are_groups_cut: false,
         addresses: Vec::new(),
         is_state_unknown: false,
+        hides_account_control: false,
         may_be_excluded: false,
         is_closed_by_service: false,
         is_locked: false,

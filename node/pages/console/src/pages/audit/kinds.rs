@@ -237,6 +237,7 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::ChangeNotConfirmed => t("Change undone automatically"),
         ChangeKind::ExportUser => t("User exported"),
         ChangeKind::ExportPassword => t("Password hash exported"),
+        ChangeKind::ExportEvidence => t("Evidence exported"),
         ChangeKind::ExportToken => t("Token exported"),
         ChangeKind::OrderDirectoryPassword => t("Password sent to the directory"),
         ChangeKind::DirectoryPasswordSet => t("Password set by the directory"),

@@ -36,7 +36,11 @@ struct Waiting {
 pub(super) fn job(visit: &Visit, user: &User) -> Job {
     let state = visit.state();
     let now_ms = visit.reader.now_ms;
-    let tokens = Vec::from_iter(state.tokens_of(user.id).filter(|token| token.identifies_at(now_ms)));
+    let tokens = Vec::from_iter(
+        state
+            .tokens_of(user.id)
+            .filter(|token| state.identifies_caller(token, now_ms)),
+    );
     // A phone that approves has no code to read out, and neither has a passkey.
     let has_codes = tokens
         .iter()
@@ -47,6 +51,9 @@ pub(super) fn job(visit: &Visit, user: &User) -> Job {
         symbol: "shield",
         title: t("Identify the caller"),
         note: match (has_codes, buttons.is_empty()) {
+            _ if state.ignores_token_of_caller(user.id, now_ms) => t(
+                "A self-enrolled token does not count. Without another, call back on a known number, or meet the user.",
+            ),
             (true, _) => t("Ask for a code, never for the password or PIN."),
             (false, false) => t("The caller approves a request on their phone."),
             (false, true) => t("This user has no token to check. Call back on a known number, or meet the user."),
@@ -60,7 +67,7 @@ pub(super) fn job(visit: &Visit, user: &User) -> Job {
 fn code_field(visit: &Visit, user: UserId, has_focus: bool) -> Html {
     let state = visit.state();
     let numeric = state.tokens_of(user).filter(|token| {
-        token.identifies_at(visit.reader.now_ms)
+        state.identifies_caller(token, visit.reader.now_ms)
             && !matches!(token.kind.code_kind(), CodeKind::Recovery | CodeKind::Yubikey)
     });
     let digits = numeric

@@ -1,6 +1,6 @@
 //! What a person would have to prove at a client now, and why. It starts with the circumstances of the last login.
 
-use quorate_api::{AskedRule, Explanation, PlannedFactor, Shortfall};
+use quorate_api::{AskedRule, Explanation, PlannedFactor, Shortfall, Strength};
 use quorate_app::{RecentLogins, received_text};
 use quorate_core::{ClientId, User, plan::Waiver};
 use quorate_ui::words;
@@ -77,7 +77,9 @@ fn answer(explanation: &Explanation) -> Html {
         .part(Html::all(places))
         .part(rules.or(t("There are no rules, so the client’s own application applies.")));
     let factors = Table::new([t("Factor"), t("Status")], explanation.factors.iter().map(factor));
-    let factors = Card::new(t("Application: {name}").with("name", &explanation.application)).part(factors);
+    let factors = Card::new(t("Application: {name}").with("name", &explanation.application))
+        .part(factors)
+        .part(Html::all(explanation.strength.map(strength)));
     let attributes = &explanation.reply.attributes;
     let rows = attributes.iter().map(|it| cells![&it.name, &it.value, &it.rule]);
     let reply = Card::new(t("Reply contents")).part(Table::new([t("Attribute"), t("Value"), t("Reply rule")], rows));
@@ -85,6 +87,15 @@ fn answer(explanation: &Explanation) -> Html {
         .and(Html::all(explanation.shortfall.map(shortfall)))
         .and(Html::all([rules, factors]).within("columns"))
         .and(reply.only_if(!attributes.is_empty()))
+}
+
+fn strength(strength: Strength) -> Facts {
+    let name = match strength {
+        Strength::SingleFactor => t("One factor"),
+        Strength::MultiFactor => t("More than one factor"),
+        Strength::PhishingResistant => t("MFA with a passkey"),
+    };
+    Facts::default().with(t("Counts as"), name)
 }
 
 fn shortfall(shortfall: Shortfall) -> Notice {

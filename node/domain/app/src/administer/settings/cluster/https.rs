@@ -12,7 +12,7 @@ use quorate_seal::Field;
 use quorate_tls_profile::{Chain, Unusable, read_key};
 
 use super::{GlobalSettings, key_id};
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 
 impl GlobalSettings {

@@ -13,7 +13,7 @@ use quorate_seal::Field;
 use quorate_tls_profile::read_authorities;
 
 use super::GlobalSettings;
-use crate::clients::error::AdminError;
+use crate::administer::AdminError;
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 

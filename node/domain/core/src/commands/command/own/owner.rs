@@ -8,7 +8,7 @@ use crate::{
     plan::{is_invited_again, is_newcomer},
     stored::{
         event::Event,
-        records::{ClientKind, CodeKind, Role, SessionRecord, Standing, Token, TokenKind, User},
+        records::{ClientKind, CodeKind, Purpose, Role, SessionRecord, Standing, Token, TokenKind, User},
         state::State,
     },
     values::{
@@ -79,7 +79,7 @@ impl<'a> Owner<'a> {
 
     /// A session that rests on an unconfirmed token must not change one that opens the user's role (ADR 81).
     fn reaches(&self, token: &Token) -> bool {
-        let opens_role = |token: &Token| token.origin().opens(self.user, self.state.policy());
+        let opens_role = |token: &Token| token.counts_for(Purpose::Role(self.user, self.state.policy()));
         !opens_role(token) || self.proven().all(opens_role)
     }
 
