@@ -47,7 +47,7 @@ pub struct ExportedUser {
     pub enabled: bool,
     /// The end date, in milliseconds since 1970.
     pub ends_ms: Option<u64>,
-    /// Whether the user needs more than one factor to log in.
+    /// Whether MFA is required of this user, whatever the role.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub mfa_required: bool,
     /// Whether the user entered the email address after a login with only the password.

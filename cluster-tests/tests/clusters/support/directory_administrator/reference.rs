@@ -30,6 +30,8 @@ pub struct Reference {
     confirmed: Vec<Id>,
     /// Those, and the entries that a refusal has come to cover since.
     matched: Vec<Id>,
+    /// The users who were in those entries at any time since then.
+    members: Vec<Id>,
     /// Entries from this one on were created by the latest action.
     first_new: Id,
 }
@@ -62,6 +64,7 @@ impl Reference {
             may_be_reported: false,
             confirmed: Vec::new(),
             matched: Vec::new(),
+            members: Vec::new(),
             first_new: tree.next_id(),
         };
         reference.confirm(tree);
@@ -78,8 +81,23 @@ impl Reference {
         format!("{kind} {}", self.name)
     }
 
-    /// Whether the user is accepted at its client, or has its role.
-    pub fn allows(&self, tree: &Tree, user: Id) -> bool {
+    /// Whether the user is accepted at its client, or has its role. None if that depends on the order of logins.
+    pub fn allows(&self, tree: &Tree, user: Id, is_synchronised: bool) -> Option<bool> {
+        let is_allowed = self.allows_by_present_groups(tree, user);
+        if !(is_allowed && self.purpose == Purpose::Refusal && self.members.contains(&user)) {
+            return Some(is_allowed);
+        }
+        // The user's group was deleted. If it has a successor, it was empty only until a member of that logged in.
+        (is_synchronised && self.present_members(tree).is_empty()).then_some(false)
+    }
+
+    fn present_members(&self, tree: &Tree) -> Vec<Id> {
+        let mut users = tree.all(Kind::User);
+        users.retain(|user| self.form.kind() == Kind::Group && self.matched.iter().any(|id| tree.includes(*id, *user)));
+        users
+    }
+
+    fn allows_by_present_groups(&self, tree: &Tree, user: Id) -> bool {
         let is_in = |entries: &[Id]| entries.iter().any(|id| tree.includes(*id, user));
         match (self.purpose, self.form) {
             _ if tree.unlinked == Some(user) => false,
@@ -111,6 +129,7 @@ impl Reference {
                 self.matched.push(id);
             }
         }
+        self.members.extend(self.present_members(tree));
         self.first_new = tree.next_id();
         self.may_be_reported |= self.has_changed_meaning(tree);
     }
@@ -122,6 +141,7 @@ impl Reference {
             self.confirmed = Vec::from_iter(self.matched.iter().copied().find(|id| tree.exists(*id)));
         }
         self.matched.clone_from(&self.confirmed);
+        self.members = self.present_members(tree);
     }
 
     fn follows_entry(&self, tree: &Tree) -> bool {

@@ -66,9 +66,9 @@ impl<'a> Site<'a> {
     }
 
     pub fn check_around_synchronisation(&self) -> Result<()> {
-        self.check_access().context("before the synchronisation")?;
+        self.check_access(false).context("before the synchronisation")?;
         self.check_reports(&self.cluster.nodes[0].cli_json("directory sync office")?)?;
-        self.check_access().context("after the synchronisation")
+        self.check_access(true).context("after the synchronisation")
     }
 
     /// Links a recreated user to the new entry, if there is one.
@@ -82,7 +82,7 @@ impl<'a> Site<'a> {
         let digest = preview["digest"].as_str().context("no digest")?;
         node.cli(&format!("directory relink office --confirm {digest}"))?;
         node.cli("directory sync office")?;
-        self.check_access()
+        self.check_access(true)
     }
 
     pub fn confirm(&mut self) -> Result<()> {
@@ -95,7 +95,7 @@ impl<'a> Site<'a> {
         for reference in &mut self.references {
             reference.confirm(&self.tree);
         }
-        self.check_access()
+        self.check_access(true)
     }
 
     /// Deletes this round's objects.
@@ -108,7 +108,7 @@ impl<'a> Site<'a> {
         Ok(())
     }
 
-    fn check_access(&self) -> Result<()> {
+    fn check_access(&self, is_synchronised: bool) -> Result<()> {
         for (position, reference) in self.references.iter().enumerate() {
             for user in self.tree.all(Kind::User) {
                 let (name, subject) = (self.login_name(user), reference.subject());
@@ -119,7 +119,9 @@ impl<'a> Site<'a> {
                 let is_allowed = found.with_context(|| format!("{name} at {subject}"))?;
                 let verb = if is_allowed { "allows" } else { "denies" };
                 ensure!(
-                    is_allowed == reference.allows(&self.tree, user),
+                    reference
+                        .allows(&self.tree, user, is_synchronised)
+                        .is_none_or(|it| it == is_allowed),
                     "{subject} wrongly {verb} {name}"
                 );
             }

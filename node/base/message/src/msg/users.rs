@@ -32,4 +32,5 @@ messages! {
     needs_role_or_client() = "cannot be combined with `client`, but one of the two is required";
     set_role_or_client() = "set either role or client";
     set_one_audience() = "set exactly one of `users`, `group` and `everybody`";
+    needs_admin_without_scopes() = "can be set only by an admin without scopes";
 }

@@ -152,7 +152,7 @@ impl Authenticator {
         };
         let login = Login {
             client: context.client,
-            application: plan.application(),
+            application: plan.granting_application(),
             user: context.user,
         };
         let mut reply = rules(state, &login, ReplyKind::Accept);

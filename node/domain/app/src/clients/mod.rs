@@ -1,7 +1,7 @@
 //! The systems that send requests to a node: gateways, machines and programs.
 //!
 //! What identifies a sender belongs here (secrets, certificates, networks and their geography), and so do its
-//! connections, the text that it sends, the validation and the errors of its requests, and accounting. Logins are
+//! connections, the text that it sends, the validation of its requests, and accounting. Logins are
 //! decided in `authenticate`, and clients are configured in `administer`.
 
 pub(crate) mod accounting;

@@ -15,9 +15,9 @@ use crate::{
     limits,
     plan::{is_in_any, needs_first_token, possible_memberships},
     stored::{
-        configured::{ConfiguredRecord, DirectoryId},
+        configured::{Application, ConfiguredRecord, DirectoryId},
         event::{Event, UserEvent},
-        records::{Binding, Group, NameKind, User},
+        records::{Binding, Group, NameKind, User, Wave},
         state::State,
     },
     values::{ids::UserId, level::LevelRule},
@@ -31,25 +31,70 @@ pub(crate) fn review(state: &State, events: &mut Vec<Event>, now_ms: u64) {
     let mut restricting = None;
     let mut left = BTreeSet::new();
     for event in events.iter_mut() {
-        let Event::User(UserEvent::UserSaved(user)) = event else {
+        let (id, user) = match event {
+            Event::User(UserEvent::UserSaved(user)) => (user.id, Some(user)),
+            Event::User(UserEvent::UserDeleted(id)) => (*id, None),
+            _ => continue,
+        };
+        let Some(previous) = state.user(id) else {
             continue;
         };
-        let Some(previous) = state.user(user.id) else {
-            continue;
-        };
-        if possible_memberships(previous).eq(possible_memberships(user)) {
-            continue;
+        // The last member that is still stored may leave the directory while the others are hidden.
+        let is_gone = previous.is_active() && user.as_ref().is_none_or(|it| !it.is_active());
+        if let Some(origin) = previous.origin.as_ref().filter(|_| is_gone) {
+            let restricting = restricting.get_or_insert_with(|| restricting_groups(state));
+            let is_in = |wanted: &Group| {
+                origin
+                    .groups
+                    .iter()
+                    .any(|it| wanted.may_mean(it, Some(origin.directory)))
+            };
+            let own = restricting.iter().filter(|(_, group)| is_in(group));
+            left.extend(own.map(|&(object, group)| (object, group, origin.directory)));
         }
-        let restricting = restricting.get_or_insert_with(|| restricting_groups(state));
-        let user = Arc::make_mut(user);
-        note_missed_waves(state, previous, user, now_ms);
-        left.extend(note_left_groups(restricting, previous, user, now_ms));
+        if let Some(user) = user.filter(|it| !possible_memberships(previous).eq(possible_memberships(it))) {
+            let restricting = restricting.get_or_insert_with(|| restricting_groups(state));
+            let user = Arc::make_mut(user);
+            note_missed_waves(state, previous, user, now_ms);
+            left.extend(note_left_groups(state, restricting, previous, user, now_ms));
+        }
     }
     for (object, group, directory) in left {
-        if !has_members(state, events, group, directory) {
-            note_emptied(state, events, (object, group, directory), now_ms);
+        let since_ms = last_members_since_ms(state, directory, now_ms);
+        if is_emptied(state, events, (group, directory), since_ms) {
+            note_emptied(state, events, (object, group, directory), since_ms);
         }
     }
+}
+
+/// Only a whole synchronisation shows that a group still has members. Until then, any removal may be a hidden member.
+fn last_members_since_ms(state: &State, directory: DirectoryId, now_ms: u64) -> u64 {
+    let synced_ms = state.directory(directory).and_then(|it| it.synced_ms).unwrap_or(0);
+    let [latest_ms, earliest_ms] =
+        [limits::LAST_MEMBERS_MS.start(), limits::LAST_MEMBERS_MS.end()].map(|it| now_ms.saturating_sub(*it));
+    synced_ms.clamp(earliest_ms, latest_ms)
+}
+
+/// Whether deleting this directory user would lift a restriction, because departures do not return with the user.
+pub(crate) fn would_be_lifted(state: &State, user: &User, now_ms: u64) -> bool {
+    let returning = state.without_unkept_settings(user);
+    let is_missed = |application: &Application, wave: &Wave| {
+        let group = slice::from_ref(&wave.group);
+        let is_dropped = is_in_any(user, group) && !is_in_any(&returning, group);
+        wave.until_ms <= now_ms && (is_dropped || user.has_missed(application, wave))
+    };
+    let since_ms = user
+        .origin
+        .as_ref()
+        .map(|it| last_members_since_ms(state, it.directory, now_ms));
+    let mut left = user.departures.iter().flat_map(|it| &it.groups);
+    // The group may turn out to be emptied.
+    let has_just_left = user.is_active() && left.any(|(_, left_ms)| since_ms <= Some(*left_ms));
+    let mut applications = state.applications().filter(|_| needs_first_token(state, user));
+    state.level().has(LevelRule::EmptiedGroups)
+        && (has_just_left
+            || state.named_groups().any(|group| group.has_lost(user))
+            || applications.any(|it| it.waves().iter().any(|wave| is_missed(it, wave))))
 }
 
 fn restricting_groups(state: &State) -> Vec<(Object, &Group)> {
@@ -77,6 +122,7 @@ fn note_missed_waves(state: &State, previous: &User, user: &mut User, now_ms: u6
 
 /// Returns the restricting groups that the user's directory has just taken the user from.
 fn note_left_groups<'a>(
+    state: &State,
     restricting: &[(Object, &'a Group)],
     previous: &User,
     user: &mut User,
@@ -88,7 +134,7 @@ fn note_left_groups<'a>(
     let directory = new.directory;
     let mut kept = Vec::from_iter(user.departures.iter().flat_map(|it| &it.groups).cloned());
     kept.retain(|departure| {
-        let is_recent = now_ms <= departure.1.saturating_add(limits::LAST_MEMBERS_MS);
+        let is_recent = last_members_since_ms(state, directory, now_ms) <= departure.1;
         let counts = is_recent || restricting.iter().any(|(_, it)| it.is_emptied_by(user, departure));
         counts && !new.groups.contains(&departure.0)
     });
@@ -110,28 +156,44 @@ fn note_left_groups<'a>(
     left
 }
 
-/// Whether an active user is in the directory's group after these events.
-fn has_members(state: &State, events: &[Event], wanted: &Group, directory: DirectoryId) -> bool {
-    let mut saved = BTreeMap::<UserId, &User>::new();
+/// Whether no active user is in the directory's group after these events, and one has left it since this time.
+fn is_emptied(state: &State, events: &[Event], (wanted, directory): (&Group, DirectoryId), since_ms: u64) -> bool {
+    let mut changed = BTreeMap::<UserId, Option<&User>>::new();
     for event in events {
-        if let Event::User(UserEvent::UserSaved(user)) = event {
-            saved.insert(user.id, user);
-        }
+        match event {
+            Event::User(UserEvent::UserSaved(user)) => changed.insert(user.id, Some(user)),
+            Event::User(UserEvent::UserDeleted(id)) => changed.insert(*id, None),
+            _ => None,
+        };
     }
+    let is_unchanged = |user: &&Arc<User>| !changed.contains_key(&user.id);
+    let is_of_directory = |user: &User| user.origin.as_ref().is_some_and(|it| it.directory == directory);
     let is_member = |user: &User| {
-        let origin = user.origin.as_ref().filter(|it| it.active && it.directory == directory);
-        origin.is_some_and(|it| it.groups.iter().any(|group| wanted.may_mean(group, Some(directory))))
+        let mut groups = user.origin.iter().flat_map(|it| &it.groups);
+        is_of_directory(user) && user.is_active() && groups.any(|group| wanted.may_mean(group, Some(directory)))
     };
-    let candidates = state.candidates_in_group(wanted).into_iter();
-    let mut unchanged = candidates
-        .filter(|id| !saved.contains_key(id))
+    let candidates = state
+        .candidates_in_group(wanted)
+        .into_iter()
         .filter_map(|id| state.user(id));
-    saved.values().any(|user| is_member(user)) || unchanged.any(|user| is_member(user))
+    if changed.values().flatten().any(|it| is_member(it)) || candidates.filter(is_unchanged).any(|it| is_member(it)) {
+        return false;
+    }
+    let has_left = |user: &User| {
+        let mut left = user.departures.iter().flat_map(|it| &it.groups);
+        is_of_directory(user)
+            && left.any(|(group, left_ms)| since_ms <= *left_ms && wanted.may_mean(group, Some(directory)))
+    };
+    let mut unchanged = state.people_of(directory).filter(is_unchanged);
+    changed.values().flatten().any(|it| has_left(it)) || unchanged.any(|it| has_left(it))
 }
 
 /// No administrator has changed the object, so it keeps its revision.
-fn note_emptied(state: &State, events: &mut Vec<Event>, emptied: (Object, &Group, DirectoryId), now_ms: u64) {
+fn note_emptied(state: &State, events: &mut Vec<Event>, emptied: (Object, &Group, DirectoryId), since_ms: u64) {
     let (object, group, directory) = emptied;
+    if events.contains(&Event::Deleted(object)) {
+        return;
+    }
     let saved = events.iter().rev().find_map(|event| match event {
         Event::Saved(record) if record.as_any().object() == object => Some(record.clone()),
         _ => None,
@@ -142,7 +204,7 @@ fn note_emptied(state: &State, events: &mut Vec<Event>, emptied: (Object, &Group
     record.with_name(NameKind::Group, group, |name| {
         let known = name.binding(directory).cloned();
         let mut binding = known.unwrap_or_else(|| Binding::new(directory, group.entry_in(directory).is_some()));
-        binding.emptied_ms.get_or_insert(now_ms);
+        binding.emptied_since_ms.get_or_insert(since_ms);
         name.set_binding(directory, Some(binding));
     });
     events.push(Event::Saved(record));

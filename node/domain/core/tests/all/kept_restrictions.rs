@@ -184,3 +184,15 @@ fn a_restore_keeps_mfa_that_was_required_during_a_mapped_role() {
     let ida = user(&world, "ida");
     assert_eq!((ida.role, ida.mfa), (Role::User, Mfa::Required));
 }
+
+#[test]
+fn staff_with_scopes_cannot_delete_the_last_member_of_an_emptied_group() {
+    let mut world = site(Level::CURRENT);
+    world.must(&["sync hq ida groups=it/banned:1", "sync hq ida"]);
+    assert!(world.answer("admin by=ops delete-user ida").starts_with("refused"));
+    world.must(&[
+        "admin confirm-reference ban",
+        "leave hq ida",
+        "admin by=ops delete-user ida",
+    ]);
+}

@@ -525,3 +525,22 @@ fn the_upgrade_names_whom_one_strength_affects() {
     assert_eq!(users(Tightening::StaticCodeAsRequiredMfa).unwrap(), "ann");
     assert_eq!(users(Tightening::CodesAsRequiredMfa), None);
 }
+
+#[test]
+fn an_approved_login_is_recorded_with_the_factors_of_its_single_sign_on() {
+    let world = &mut site("factors=password");
+    sign_in(world, "wiki", "ann/desk", &["pw"], "");
+    world.must(&[
+        "admin create-token post kind=email user=bob ; set-local ann manager=bob",
+        "admin change-application app factors=password,totp approvers=manager",
+    ]);
+    expect(world, "login wiki ann \"\" sso=ann/desk save=asked", ASKED);
+    expect(
+        world,
+        "login wiki ann {fob} sso=ann/desk state=asked save=waiting",
+        ASKED,
+    );
+    world.run_line("approver bob approves wiki ann");
+    expect(world, "login wiki ann ok sso=ann/desk state=waiting", ACCEPTED);
+    assert_eq!(recorded(world), (Some(Strength::MultiFactor), None));
+}

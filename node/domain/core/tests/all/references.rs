@@ -1,7 +1,8 @@
 //! Configured names while a directory renames, swaps and recreates their entries.
 
 use quorate_core::{
-    Level, Role, State, UserId,
+    ClientId, CodeKind, Level, Role, State, UserId,
+    plan::LoginContext,
     references::findings,
     tightening::{self, Tightening},
 };
@@ -187,7 +188,14 @@ fn the_last_members_of_an_emptied_group_stay_restricted_until_that_is_confirmed(
         let restricted = |world: &mut World| {
             ["ann", "bob", "cat"].map(|name| plan(world, &format!("vpn {name}")).contains(restriction))
         };
-        world.run_lines(&["sync hq cat", "wait 3601s", "sync hq ann"]);
+        world.run_lines(&[
+            "sync hq cat",
+            "wait 1s",
+            "sync hq dan",
+            "note-sync hq",
+            "sync hq ann",
+            "wait 7200s",
+        ]);
         assert_eq!(restricted(world), [false, true, false], "other removals apply at once");
         assert!(statuses(world).is_empty());
 
@@ -212,4 +220,44 @@ fn an_emptied_group_grants_nothing() {
     assert!(!plan(world, "gate ann").contains("code") && !plan(world, "members ann").contains("refused"));
     world.run_line("sync hq ann");
     assert!(plan(world, "gate ann").contains("code") && plan(world, "members ann").contains("refused"));
+}
+
+#[test]
+fn a_group_is_emptied_when_its_last_visible_member_leaves_the_directory() {
+    for departure in ["admin delete-user bob", "leave hq bob"] {
+        let world = &mut world_at(Level::CURRENT, &["admin create-rule watch groups=a then=refuse"]);
+        world.must(&[
+            "sync hq ann groups=it/a:1",
+            "sync hq bob groups=it/a:1",
+            "sync hq ann",
+            departure,
+        ]);
+        assert!(plan(world, "vpn ann").contains("refused"), "{departure}");
+    }
+}
+
+#[test]
+fn the_last_members_are_refused_if_the_demands_of_their_rule_cannot_be_added() {
+    for (strict, is_refused) in [
+        ("password,totp", false),
+        ("password,yubikey", true),
+        ("password,totp risk=watchful", true),
+    ] {
+        let lines = [
+            "admin create-risk-policy watchful ; change-application app factors=password,totp|sms",
+            &format!("admin create-application strict factors={strict} ; create-rule up groups=a then=strict"),
+            "sync hq ann groups=it/a:1",
+            "sync hq ann",
+        ];
+        let world = world_at(Level::CURRENT, &lines);
+        let (client, user) = (
+            world.state.client(ClientId(id("vpn"))),
+            world.state.user(UserId(id("ann"))),
+        );
+        let context = LoginContext::of_user(client.unwrap(), user.unwrap(), world.now_ms);
+        let plan = quorate_core::plan::plan(&world.state, &context).unwrap();
+        assert_eq!(plan.refused().is_some(), is_refused, "{strict}");
+        assert!(is_refused || !plan.takes(CodeKind::Sms));
+        assert_eq!(&*plan.granting_application().name, "app");
+    }
 }

@@ -44,7 +44,7 @@ fn user(state: &State, taken: &UserExportRow, now_ms: u64) -> ExportedUser {
         groups: groups.into_iter().collect(),
         enabled: state.may_log_in(user, now_ms),
         ends_ms: user.ends_ms,
-        mfa_required: user.needs_mfa(state.policy()),
+        mfa_required: user.mfa == quorate_core::Mfa::Required,
         foreign_password: user.foreign_password,
         password_hash: taken.verifier.as_ref().and_then(hash),
     }

@@ -183,7 +183,7 @@ fn places_of(location: Location) -> Vec<PlaceTest> {
 fn reply_to(state: &State, plan: &Plan, question: &LoginContext<'_>, is_accepted: bool) -> Reply {
     let login = Login {
         client: question.client,
-        application: plan.application(),
+        application: plan.granting_application(),
         user: question.user,
     };
     match is_accepted {

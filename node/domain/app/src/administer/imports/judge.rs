@@ -85,12 +85,12 @@ impl Imports {
         row: &ImportRow,
     ) -> RowVerdict {
         match row {
-            ImportRow::User(user) => self.judge_user(state, judged, user),
+            ImportRow::User(user) => self.judge_user(actor, state, judged, user),
             ImportRow::Token(token) => self.judge_token(actor, state, judged, token),
         }
     }
 
-    fn judge_user(&self, state: &State, judged: &mut CheckedRows, user: &ImportedUser) -> RowVerdict {
+    fn judge_user(&self, actor: Actor, state: &State, judged: &mut CheckedRows, user: &ImportedUser) -> RowVerdict {
         let mut errors = FieldErrors::default();
         let name = self.users.check_user_name(&mut errors, "name", &user.name);
         if name.as_ref().is_some_and(|name| state.user_by_name(name).is_some()) {
@@ -107,6 +107,9 @@ impl Imports {
         }
         if user.ends_ms.is_some() && !state.level().has(LevelRule::AccountEnds) {
             errors.add("ends_ms", msg::is_not_supported(), msg::level_too_low());
+        }
+        if user.mfa_required && actor.permit(state, Permission::AssignRoles).is_err() {
+            errors.add("mfa_required", msg::needs_admin_without_scopes(), None);
         }
         let mut self_enrolled = user
             .addresses

@@ -96,8 +96,8 @@ impl FoundEntries {
         };
         found.retain(|it| !it.unique_id.is_empty() || !was_listed(it));
         let mut binding = binding.updated(&found, previous.is_none());
-        if binding.emptied_ms.is_some() && !self.has_unconfirmed_members(state, wanted) {
-            binding.emptied_ms = None;
+        if binding.emptied_since_ms.is_some() && !self.has_unconfirmed_members(state, wanted) {
+            binding.emptied_since_ms = None;
         }
         binding
     }

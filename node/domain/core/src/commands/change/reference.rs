@@ -54,9 +54,9 @@ impl Decide for ConfirmReference {
         let finding = finding.ok_or(Refusal::Conflict)?;
         let mut binding = finding.binding.confirmed();
         // A group that is gone has no successor to confirm, but its last members can be released.
-        if binding.is_none() && finding.binding.emptied_ms.is_some() {
+        if binding.is_none() && finding.binding.emptied_since_ms.is_some() {
             binding = Some(Binding {
-                emptied_ms: None,
+                emptied_since_ms: None,
                 ..finding.binding.clone()
             });
         }

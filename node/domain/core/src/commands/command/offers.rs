@@ -69,7 +69,7 @@ impl Subject<'_> {
             return Some(resumed.proof.clone());
         }
         let proof = self.proof(tokens, grounds)?;
-        Some(match self.inherited() {
+        Some(match self.inherited(grounds) {
             Some(earlier) => proof.joined(&earlier, self.state.level()),
             None => proof,
         })
@@ -200,13 +200,15 @@ impl Subject<'_> {
     }
 
     /// The factors of the remembered station or the single sign-on session that this login relies on.
-    fn inherited(&self) -> Option<Proof> {
+    fn inherited(&self, grounds: &PlanSummary) -> Option<Proof> {
         let (state, user) = (self.state, self.user?.id);
         if self.plan.waives(Waiver::Station) {
             let id = NetworkSession::id_of(self.client.id, self.judged.facts.calling_station_id.as_deref()?);
             return Some(state.memory().network_sessions.find((user, id))?.proof.clone());
         }
-        let id = self.plan.sso()?.session;
+        // After an approval, only the grounds name the session.
+        let approved = grounds.sso.filter(|_| state.level().has(LevelRule::OneStrength));
+        let id = self.plan.sso().map(|it| it.session).or(approved.map(|it| it.session))?;
         let own = state.step_up_session(self.client.id, user, id, self.now_ms);
         let session = own.as_ref().or(state.sso_session(user, id, self.now_ms))?;
         Some(session.usable_factors(state, self.now_ms))

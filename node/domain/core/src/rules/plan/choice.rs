@@ -26,6 +26,8 @@ pub(super) struct Choice {
     pub application: Arc<Application>,
     /// The application that another rule has tightened, if one has.
     pub base: Option<Arc<Application>>,
+    /// Whether the rule of an emptied group demands something that cannot be added to the application.
+    pub is_refused: bool,
 }
 
 pub(super) fn choose<'a>(
@@ -61,15 +63,23 @@ pub(super) fn choose<'a>(
             (own.or(first), application, Some(base.clone()))
         }
     };
-    for other in &unconfirmed {
+    let mut is_refused = false;
+    for rule in &unconfirmed {
         base = base.or_else(|| Some(application.clone()));
-        application = tightened(&application, application_of(Some(other))?, context.user);
+        let other = application_of(Some(rule))?;
+        // The group's members may only be hidden, and must then lose no demand of their rule.
+        let is_last_member = context
+            .user
+            .is_some_and(|user| rule.when.groups.iter().any(|it| it.has_lost(user)));
+        is_refused |= is_last_member && !can_be_added(state, &application, other);
+        application = tightened(&application, other, context.user);
     }
     Some(Choice {
         rule: rule.cloned(),
         passed,
         application,
         base,
+        is_refused,
     })
 }
 
@@ -115,6 +125,13 @@ fn tightened(base: &Arc<Application>, other: &Arc<Application>, user: Option<&Us
         enabled: base.enabled && other.enabled,
         ..**identity
     })
+}
+
+/// Whether [`tightened`] keeps every code and the risk policy of `other`.
+fn can_be_added(state: &State, base: &Application, other: &Application) -> bool {
+    let mut pairs = base.codes().into_iter().zip(other.codes());
+    let is_enforced = state.risk_policy_of(other).is_some_and(|it| it.enforces);
+    pairs.all(|(own, kinds)| !common(own, kinds).is_empty()) && (!is_enforced || base.risk == other.risk)
 }
 
 fn tightened_factors(base: &Application, other: &Application) -> Box<[Factor]> {

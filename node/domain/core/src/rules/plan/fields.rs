@@ -34,6 +34,11 @@ impl Plan {
         &self.application
     }
 
+    /// The application whose reply rules apply. A rule that only adds demands grants nothing.
+    pub fn granting_application(&self) -> &Arc<Application> {
+        self.base.as_ref().unwrap_or(&self.application)
+    }
+
     /// The application's values that replace the policy's in this login.
     pub(crate) fn own(&self) -> OwnRules {
         self.own

@@ -165,7 +165,9 @@ fn usual_plan<'a>(
     let admits_trust = kind.admits_trust() || !level.has(LevelRule::TrustNeedsProof);
     let mut plan = Plan {
         kind,
-        refused: refused(rule.as_ref(), context, level).or_else(|| undecided(state, &passed, context)),
+        refused: refused(rule.as_ref(), context, level)
+            .or(choice.is_refused.then_some(Refused::ByRule))
+            .or_else(|| undecided(state, &passed, context)),
         rule,
         passed,
         demands: Demands::new(level, Source::Application, application.factors.iter().copied()),

@@ -99,7 +99,8 @@ impl Plan {
     /// Whether the session that enrolled this token was strong enough for this login.
     pub fn accepts_enrolment(&self, token: &Token) -> bool {
         self.required_code.is_none_or(|required| {
-            let is_for_it = required.kinds.iter().any(|it| it.of_token() == token.kind.code_kind());
+            // An invitation takes the place of the code, and passes its ceiling on to the new token.
+            let is_for_it = self.enrols || required.kinds.iter().any(|it| it.of_token() == token.kind.code_kind());
             !is_for_it || !self.applies_ceilings || token.counts_for(Purpose::Strength(required.strength))
         })
     }

@@ -26,9 +26,10 @@ pub struct Binding {
     /// Whether the last lookup found an entry without a readable unique ID.
     #[n(3)]
     pub lacks_ids: bool,
-    /// When a restricting group lost its last member, in ms since 1970, until an administrator confirms that.
+    /// Set from when a restricting group loses its last member until an administrator confirms that. Those who have left
+    /// it since this time, in ms since 1970, are its last members.
     #[n(4)]
-    pub emptied_ms: Option<u64>,
+    pub emptied_since_ms: Option<u64>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
@@ -117,7 +118,7 @@ impl Binding {
             is_exact,
             entries: Vec::new(),
             lacks_ids: false,
-            emptied_ms: None,
+            emptied_since_ms: None,
         }
     }
 
@@ -201,7 +202,7 @@ impl Binding {
         });
         Some(Binding {
             entries: entries.collect(),
-            emptied_ms: None,
+            emptied_since_ms: None,
             ..*self
         })
     }

@@ -2,12 +2,9 @@
 
 use minicbor::{Decode, Encode};
 
-use crate::{
-    limits,
-    stored::{
-        configured::{Application, ApplicationId},
-        records::{Group, User, Wave},
-    },
+use crate::stored::{
+    configured::{Application, ApplicationId},
+    records::{Group, User, Wave},
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
@@ -32,10 +29,10 @@ impl Group {
         let Some(directory) = user.origin.as_ref().map(|it| it.directory) else {
             return false;
         };
-        let Some(emptied_ms) = self.name().binding(directory).and_then(|it| it.emptied_ms) else {
+        let Some(emptied_since_ms) = self.name().binding(directory).and_then(|it| it.emptied_since_ms) else {
             return false;
         };
-        emptied_ms <= left_ms.saturating_add(limits::LAST_MEMBERS_MS) && self.may_mean(group, Some(directory))
+        emptied_since_ms <= *left_ms && self.may_mean(group, Some(directory))
     }
 }
 

@@ -89,7 +89,9 @@ impl Status {
             Some(chosen) if chosen.is_gone() => Self::Gone,
             _ if others().next().is_some() => Self::Changed,
             None if !binding.entries.iter().all(is_named) => Self::Changed,
-            _ if binding.emptied_ms.is_some() || binding.entries.iter().any(BoundEntry::is_emptied) => Self::Emptied,
+            _ if binding.emptied_since_ms.is_some() || binding.entries.iter().any(BoundEntry::is_emptied) => {
+                Self::Emptied
+            }
             None if binding.is_exact && name.bindings().iter().all(|it| it.entries.is_empty()) => Self::Missing,
             _ if binding.lacks_ids => Self::NoUniqueId,
             Some(chosen) if !is_named(chosen) => Self::Moved,
@@ -106,7 +108,8 @@ impl Finding<'_> {
     }
 
     pub fn can_be_confirmed(&self) -> bool {
-        matches!(self.status, Status::Replaced | Status::Changed | Status::Emptied) || self.binding.emptied_ms.is_some()
+        matches!(self.status, Status::Replaced | Status::Changed | Status::Emptied)
+            || self.binding.emptied_since_ms.is_some()
     }
 
     /// The kind and the name of the object, such as `rule keep-out`.
@@ -127,12 +130,12 @@ impl Finding<'_> {
             Status::Replaced => msg::reference_name_taken(place),
             Status::Gone | Status::Missing => msg::reference_not_found(),
             Status::Changed => self.changed_matches(state),
-            Status::Emptied if self.binding.emptied_ms.is_some() => msg::reference_emptied(self.name),
+            Status::Emptied if self.binding.emptied_since_ms.is_some() => msg::reference_emptied(self.name),
             Status::Emptied => msg::reference_emptied(listed(self.binding, BoundEntry::is_emptied)),
             Status::NoUniqueId => msg::reference_without_id(),
             Status::Moved => msg::reference_moved(place),
         };
-        if self.binding.emptied_ms.is_some() {
+        if self.binding.emptied_since_ms.is_some() {
             change = msg::several_failures(change, msg::reference_restricts_last_members());
         }
         let directory = state.directory(self.binding.directory).map_or("", |it| &*it.name);

@@ -2,7 +2,7 @@
 
 use crate::{
     stored::{
-        records::{CredentialOrigin, Purpose, Role, Token, User},
+        records::{CredentialOrigin, OriginDetails, Purpose, Role, Token, User},
         state::State,
     },
     values::{ids::UserId, level::LevelRule},
@@ -60,7 +60,9 @@ impl State {
         let rated = found.into_iter().map(|(kind, origin)| {
             let status = match origin.counts_for(Purpose::Role(user, self.policy())) {
                 false => CredentialStatus::Unconfirmed,
-                true if origin == CredentialOrigin::default() => CredentialStatus::Unreviewed,
+                true if origin.issuer.is_none() && origin.details == OriginDetails::default() => {
+                    CredentialStatus::Unreviewed
+                }
                 true => CredentialStatus::Accepted,
             };
             ListedCredential { kind, origin, status }

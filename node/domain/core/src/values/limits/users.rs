@@ -48,9 +48,9 @@ pub const KEPT_RESTRICTIONS: usize = 250_000;
 /// Further groups with that name match only while they have it.
 pub const BOUND_ENTRIES: usize = 64;
 
-/// Users who leave a group this long before it is empty count as its last members. A synchronisation removes them in
-/// many commands, and takes less time than this.
-pub const LAST_MEMBERS_MS: u64 = 3_600_000;
+/// Users who have left a group since the previous synchronisation count as its last members. This bounds that time: a
+/// change of permissions reaches a directory's servers at different times, and a directory may never be synchronised.
+pub const LAST_MEMBERS_MS: std::ops::RangeInclusive<u64> = 3_600_000..=7 * super::DAY_MS;
 
 /// Renamed users of one directory that a rule's pattern remembers, at about 50 bytes each. Beyond that, a user whom
 /// the rule refuses is not renamed.

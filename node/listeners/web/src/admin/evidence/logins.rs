@@ -117,11 +117,13 @@ fn of_login(state: &State, login: &LoginEntry) -> Class {
         login.waiver,
         Some(Waiver::Device | Waiver::SingleSignOn | Waiver::Resumed | Waiver::Station)
     );
-    let is_remembered = !has_code && (is_waived || is_station || method == Method::Resumed);
+    let is_remembered =
+        !has_code && (is_waived || is_station || matches!(method, Method::Resumed | Method::SingleSignOn));
     match login.waiver {
         _ if weakness == Some(Weakness::StaticCode) => Single("Static code"),
         _ if weakness == Some(Weakness::SelfEnrolled) => Single("Self-enrolled token"),
         _ if strength > Strength::SingleFactor && !is_remembered => Mfa,
+        _ if strength > Strength::SingleFactor && method == Method::SingleSignOn => Remembered("Single sign-on"),
         Some(Waiver::Migration) => Single("Grace period before enrolment"),
         Some(Waiver::TrustedNetwork) => Single("Trusted network"),
         _ if method == Method::Resumed => Remembered("Resumed TLS session"),

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use super::ScopeGuard;
 use crate::{
+    rules::departures,
     stored::{
         configured::Origin,
         event::{Event, LoginEvent, SessionEvent, UserEvent},
@@ -119,7 +120,7 @@ impl ScopeGuard {
         let Some(user) = draft.user(id).filter(|user| draft.keeps_restrictions_of(user)) else {
             return Ok(());
         };
-        if draft.reply_rules_of(id).next().is_some() {
+        if draft.reply_rules_of(id).next().is_some() || departures::would_be_lifted(draft, user, draft.stamp().ms) {
             self.actor.permit(draft, Permission::ManageApplications)?;
         }
         self.check_user(draft, &draft.without_unkept_settings(user))
