@@ -110,11 +110,19 @@ impl Slapd {
         self.restart_with(&format!("access to {what} by * none"), "access to *")
     }
 
+    /// Undoes [`Self::hide`].
+    pub fn reveal(&mut self, what: &str) -> Result<()> {
+        self.restart_replacing(&format!("access to {what} by * none"), "")
+    }
+
     /// Restarts it with these settings, before the first line that starts with `next`.
     fn restart_with(&mut self, lines: &str, next: &str) -> Result<()> {
+        self.restart_replacing(&format!("\n{next}"), &format!("\n{lines}\n{next}"))
+    }
+
+    fn restart_replacing(&mut self, old: &str, new: &str) -> Result<()> {
         let text = fs::read_to_string(self.file("slapd.conf"))?;
-        let text = text.replacen(&format!("\n{next}"), &format!("\n{lines}\n{next}"), 1);
-        fs::write(self.file("slapd.conf"), text)?;
+        fs::write(self.file("slapd.conf"), text.replacen(old, new, 1))?;
         self.kill();
         self.start_again()
     }

@@ -25,7 +25,14 @@ def check(work: Workspace) -> None:
     node.quorate("init", "--ca-out", work.path / "ca.pem", stdin=passphrase)
     node.launch({})
 
-    stop(follow_recipe(node, "TPM", passphrase, start_tpm(work)))
+    tpm, env = start_tpm(work)
+    stop(follow_recipe(node, "TPM", passphrase, env))
+    # By default, a TPM locks after three.
+    for _ in range(5):
+        tpm.kill()
+        tpm.wait(DEADLINE_S)
+        tpm, env = start_tpm(work)
+        work.run("env", "--chdir", work.path / "TPM", "./passphrase", env=env | {"PATH": os.environ["PATH"]})
 
     unit = follow_recipe(node, "PKCS #11 HSM", passphrase, prepare_hsm(work))
     work.write("PKCS/pin", "135791")
@@ -70,13 +77,14 @@ def restart(node: Node) -> None:
     node.launch({})
 
 
-def start_tpm(work: Workspace) -> dict[str, str]:
+def start_tpm(work: Workspace) -> tuple[subprocess.Popen[bytes], dict[str, str]]:
     socket = work.path / "tpm.sock"
+    socket.unlink(missing_ok=True)
     options = ("--server", f"type=unixio,path={socket}", "--ctrl", f"type=unixio,path={socket}.ctrl")
     state = ("--tpmstate", f"dir={work.path}", "--flags", "not-need-init,startup-clear")
-    work.start("swtpm", "swtpm", "socket", "--tpm2", *options, *state)
+    tpm = work.start("swtpm", "swtpm", "socket", "--tpm2", *options, *state)
     wait_for("swtpm", socket.exists)
-    return {"TPM2TOOLS_TCTI": f"swtpm:path={socket}"}
+    return tpm, {"TPM2TOOLS_TCTI": f"swtpm:path={socket}"}
 
 
 def prepare_hsm(work: Workspace) -> dict[str, str]:

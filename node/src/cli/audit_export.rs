@@ -60,9 +60,14 @@ pub fn verify(
     let bad = bad.map(|SignedHead { node, records, .. }| {
         format!("the signature of node {node} over {records} records is not from this cluster")
     });
-    let problem = follow(dir, &heads, &waypoints)?.or(bad);
+    let (problem, unreadable_seq) = match (follow(dir, &heads, &waypoints)?, bad) {
+        (Followed::Broken(problem), _) | (_, Some(problem)) => (Some(problem), None),
+        (Followed::Newer(seq), None) => (Some(ChainFault::NewerRecord { seq }.to_string()), Some(seq)),
+        (Followed::Intact, None) => (None, None),
+    };
     Ok(AuditVerification {
         ok: problem.is_none(),
+        unreadable_seq,
         first_seq: heads.first_seq,
         records: heads.now.records,
         head: heads.now.head,
@@ -117,8 +122,9 @@ pub fn since(dir: &Path, state: &State, source: Source) -> Done<LaterAudit> {
         )));
     }
     match follow(dir, &heads, &waypoints)? {
-        Some(problem) => Err(refused(problem)),
-        None => read_since(dir, shared..heads.now.records),
+        Followed::Broken(problem) => Err(refused(problem)),
+        Followed::Newer(seq) => Err(Failure::refused(ChainFault::NewerRecord { seq }.to_string())),
+        Followed::Intact => read_since(dir, shared..heads.now.records),
     }
 }
 
@@ -186,26 +192,39 @@ impl Waypoints {
     }
 }
 
-/// The first problem in the chain, if there is one.
-fn follow(dir: &Path, heads: &AuditHeads, waypoints: &Waypoints) -> Done<Option<String>> {
+enum Followed {
+    Intact,
+    /// With the first problem.
+    Broken(String),
+    /// It leads to its heads, but the record with this number is from a later release.
+    Newer(u64),
+}
+
+fn follow(dir: &Path, heads: &AuditHeads, waypoints: &Waypoints) -> Done<Followed> {
     let checkpoint = Checkpoint {
         segment: heads.first_seq / RECORDS_PER_SEGMENT,
         head: parse_array(&heads.base)?,
     };
     let mut verifier = Verifier::from(checkpoint);
     if let Some(problem) = waypoints.contradiction(heads.first_seq, checkpoint.head) {
-        return Ok(Some(problem));
+        return Ok(Followed::Broken(problem));
     }
     while verifier.so_far().next_seq() < heads.now.records {
         let number = verifier.so_far().next_seq() / RECORDS_PER_SEGMENT;
         let Some(segment) = read_segment(dir, number)? else {
-            return Ok(Some(format!("segment {number} is missing or damaged")));
+            return Ok(Followed::Broken(format!("segment {number} is missing or damaged")));
         };
         if let Err(problem) = follow_segment(&mut verifier, &segment, heads.now.records, waypoints) {
-            return Ok(Some(problem));
+            return Ok(Followed::Broken(problem));
         }
     }
-    Ok(None)
+    // The waypoints have checked the head.
+    let head = verifier.so_far().head;
+    Ok(match verifier.finish(head) {
+        Err(ChainFault::NewerRecord { seq }) => Followed::Newer(seq),
+        Err(fault) => Followed::Broken(fault.to_string()),
+        Ok(_) => Followed::Intact,
+    })
 }
 
 /// Verifies a closed segment as a whole, and as many records of the open one as the export's head covers.

@@ -10,7 +10,7 @@ use std::{
 };
 
 use quorate_cli::mistake::did_you_mean;
-use quorate_message::FieldError;
+use quorate_message::{FieldError, times};
 use strum::IntoEnumIterator;
 use toml::{
     Spanned,
@@ -115,7 +115,8 @@ impl<'a, 't> Section<'a, 't> {
         None
     }
 
-    /// An integer in `range`, which must fit into `T`; `unit` is for the message ("milliseconds").
+    /// An integer in `range`, which must fit into `T`; `unit` is for the message ("milliseconds"). A key that ends
+    /// in a unit also takes a duration in quotes.
     pub(super) fn number<T: TryFrom<u64>>(
         &mut self,
         key: &'static str,
@@ -126,14 +127,20 @@ impl<'a, 't> Section<'a, 't> {
         let (least, most) = (range.start(), range.end());
         let right = format!("use a whole number, {least} to {most} {unit}; default: {default}");
         let value = self.value(key)?;
-        let DeValue::Integer(integer) = value.get_ref() else {
-            self.wrong_type(key, value, right);
-            return None;
+        let (number, written) = match value.get_ref() {
+            DeValue::Integer(integer) => {
+                let number = i128::from_str_radix(integer.as_str(), integer.radix()).ok();
+                (number.and_then(|it| u64::try_from(it).ok()), integer.as_str())
+            }
+            DeValue::String(text) if times::setting(key, text).is_some() => (times::setting(key, text), &**text),
+            _ => {
+                self.wrong_type(key, value, right);
+                return None;
+            }
         };
-        let number = i128::from_str_radix(integer.as_str(), integer.radix()).ok();
-        let number = number.and_then(|n| u64::try_from(n).ok()).filter(|n| range.contains(n));
+        let number = number.filter(|it| range.contains(it));
         if number.is_none() {
-            self.complain(key, format!("{} is out of range", integer.as_str()), right);
+            self.complain(key, format!("{written} is out of range"), right);
         }
         number?.try_into().ok()
     }

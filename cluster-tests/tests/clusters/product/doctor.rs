@@ -20,6 +20,19 @@ fn unprotected_admins_are_named_until_the_policy_decides() -> Result<()> {
 }
 
 #[test]
+fn a_label_that_no_client_has_is_named() -> Result<()> {
+    let cluster = Cluster::on_loopback(1)?;
+    let node = &cluster.nodes[0];
+    let created = node.try_quorate(&["rule", "create", "closed", "--client-label", "swiches", "--refuse"])?;
+    ensure!(String::from_utf8(created.stderr)?.contains("which no client has"));
+    names(node, "labels", "swiches", "quorate rule set")?;
+    node.cli("application create net --factor password --factor code")?;
+    node.cli("client create sw1 --application net --network 192.0.2.1 --label swiches")?;
+    ensure!(!process::text(&node.try_quorate(&["doctor"])?).contains("which no client has"));
+    Ok(())
+}
+
+#[test]
 fn a_key_file_that_is_left_behind_after_sealing_is_found() -> Result<()> {
     let cluster = Cluster::empty(cluster_tests::cluster::Sources::LOOPBACK)?;
     let node = cluster.prepare([127, 0, 0, 1].into(), None)?;

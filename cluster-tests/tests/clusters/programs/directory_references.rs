@@ -23,6 +23,38 @@ fn applying_a_configuration_does_not_confirm_a_recreated_group() {
     });
 }
 
+/// In 389 Directory Server, older entries have only `nsUniqueId` until a task adds `entryUUID`.
+#[test]
+fn a_group_that_gains_a_second_id_keeps_its_access() {
+    with_cluster(1, |cluster| {
+        let (mut slapd, node) = (connect(cluster)?, &cluster.nodes[0]);
+        slapd.reconfigure(
+            "attributetype ( 2.16.840.1.113730.3.1.542 NAME 'nsUniqueId' EQUALITY caseIgnoreMatch \
+             SYNTAX 1.3.6.1.4.1.1466.115.121.1.15 )",
+        )?;
+        let dn = format!("cn=old,ou=groups,{SUFFIX}");
+        slapd.add(&format!(
+            "dn: {dn}\nobjectClass: groupOfNames\nobjectClass: extensibleObject\nnsUniqueId: 4f1c-77\n\
+             member: uid=p3,ou=people,{SUFFIX}\n"
+        ))?;
+        let hidden = format!("dn.exact=\"{dn}\" attrs=entryUUID");
+        slapd.hide(&hidden)?;
+        cluster.api()?.patch(
+            "/api/v1/rules/allow?allow_lockout=1",
+            &json!({"when": {"groups": [dn]}}),
+        )?;
+        node.cli("directory sync office")?;
+        ensure!(accepted(cluster)? == [3]);
+
+        slapd.reveal(&hidden)?;
+        ensure!(accepted(cluster)? == [3], "before the synchronisation");
+        node.cli("directory sync office")?;
+        let listed = node.cli_json("directory references")?.to_string();
+        ensure!(accepted(cluster)? == [3] && !listed.contains("replaced"), "{listed}");
+        Ok(())
+    });
+}
+
 #[test]
 fn groups_count_outside_their_base_and_a_refusal_without_members_is_reported() {
     with_cluster(1, |cluster| {

@@ -37,8 +37,18 @@ fn freeradius_users_are_imported_and_log_in_with_password_and_code() {
         ensure!(logs_in(node, "alice", "correct horse battery", &code)?);
         let disabled = node.json(&["user", "show", "frank", "--json"])?;
         disabled.must_have(json!({"enabled": false}))?;
+        repeated_import_names_differences(node)?;
         short_keys_need_the_option(node)
     });
+}
+
+fn repeated_import_names_differences(node: &Node) -> Result<()> {
+    let script = "printf 'name,account_ends\\nalice,2020-01-31\\ngone,2020-01-31\\n' >ended.csv
+        quorate import ended.csv";
+    let said = crate::programs::guide::shell(node, &node.home, script)?;
+    said.must_have(["but stays enabled here (alice)", "so it is disabled (gone)"])?;
+    node.cli_json("user show alice")?.must_have(json!({"enabled": true}))?;
+    node.cli_json("user show gone")?.must_have(json!({"enabled": false}))
 }
 
 fn short_keys_need_the_option(node: &Node) -> Result<()> {

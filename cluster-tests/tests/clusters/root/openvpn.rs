@@ -1,10 +1,13 @@
 //! Debian's OpenVPN and its RADIUS plugin, with the settings from the guide. The server needs root for its tunnel
 //! device, which gets no address and no routes.
 
+use std::io::{BufRead, BufReader, Write};
+use std::os::unix::net::UnixStream;
 use std::{fs, net::UdpSocket, path::Path, process::Command};
 
 use anyhow::{Context, Result, bail, ensure};
 use cluster_tests::{Cluster, Node, limits, ports, process::Background, users::PASSWORD, wait, with_cluster};
+use data_encoding::BASE64;
 use quorate_directories::Authority;
 
 use crate::programs::guide;
@@ -32,10 +35,52 @@ fn openvpn_connects_with_the_right_code_and_renews_its_keys_without_another() {
         };
         let _rejected = connect(alice.wrong_code(0))?;
         wait_for_log(folder, "client", "AUTH_FAILED")?;
-        let _accepted = connect(alice.code())?;
+        let accepted = connect(alice.code())?;
         wait_for_log(folder, "client", READY)?;
-        wait_for_log(folder, "server", "auth-token authentication succeeded")
+        wait_for_log(folder, "server", "auth-token authentication succeeded")?;
+        drop(accepted);
+
+        // OpenVPN reads the answer to a static challenge only from its terminal or its management interface.
+        let _separate = connect_with_static_challenge(folder, "alice", &alice.code())?;
+        wait_for_log(folder, "challenged", READY)?;
+
+        let node = &cluster.nodes[0];
+        cluster.api()?.add_user("bob")?;
+        node.cli("user set bob --group staff")?;
+        for name in ["phone", "tablet"] {
+            let token = node.cli_json(&format!("token create bob --kind push --name {name}"))?;
+            let uri = token["phone_uri"].as_str().context("no link")?;
+            node.quorate(&[
+                "phone",
+                "enrol",
+                uri,
+                "--key-file",
+                &folder.join(name).to_string_lossy(),
+            ])?;
+        }
+        fs::write(folder.join("credentials"), format!("bob\n{PASSWORD}\n"))?;
+        let _pushed = start(folder, "client")?;
+        let tablet = folder.join("tablet").display().to_string();
+        node.cli(&format!("phone wait --key-file {tablet}"))?;
+        node.cli(&format!("phone approve --key-file {tablet}"))?;
+        wait_for_log(folder, "client", READY)
     });
+}
+
+fn connect_with_static_challenge(folder: &Path, user: &str, code: &str) -> Result<(Background, UnixStream)> {
+    let usual = fs::read_to_string(folder.join("client.conf"))?.replace(" credentials", "");
+    let own = "static-challenge \"Code\" 1\nmanagement prompt unix\nmanagement-query-passwords\n";
+    fs::write(folder.join("challenged.conf"), usual + own)?;
+    let client = start(folder, "challenged")?;
+    let mut prompt = wait::until_ok("the prompt", limits::READY, || {
+        Ok(UnixStream::connect(folder.join("prompt"))?)
+    })?;
+    prompt.set_read_timeout(Some(limits::READY))?;
+    let mut lines = BufReader::new(prompt.try_clone()?).lines().map_while(Result::ok);
+    ensure!(lines.any(|line| line.starts_with(">PASSWORD:") && line.contains("SC:1,Code")));
+    let [password, code] = [PASSWORD, code].map(|it| BASE64.encode(it.as_bytes()));
+    writeln!(prompt, "username Auth {user}\npassword Auth SCRV1:{password}:{code}")?;
+    Ok((client, prompt))
 }
 
 /// The plugin reads only the first four digits of a port.

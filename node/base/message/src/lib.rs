@@ -18,6 +18,7 @@ mod field_error;
 pub mod manual;
 pub mod msg;
 mod numbers;
+pub mod times;
 
 use std::{borrow::Cow, fmt, ops::Deref};
 

@@ -17,6 +17,8 @@ pub struct Leaf {
     pub issuer: String,
     /// The host names and addresses it is valid for.
     pub names: Vec<String>,
+    /// Start of its validity, in Unix seconds.
+    pub valid_from_s: i64,
     /// End of its validity, in Unix seconds.
     pub expires_s: i64,
     /// SHA-256 of the DER form, as used for pinning.
@@ -52,6 +54,7 @@ impl Leaf {
                 subject,
                 issuer,
                 names: Vec::new(),
+                valid_from_s: 0,
                 expires_s: 0,
                 fingerprint,
             };
@@ -60,6 +63,7 @@ impl Leaf {
             subject: certificate.subject().to_string(),
             issuer: certificate.issuer().to_string(),
             names: names(&certificate),
+            valid_from_s: certificate.validity().not_before.timestamp(),
             expires_s: certificate.validity().not_after.timestamp(),
             fingerprint,
         }

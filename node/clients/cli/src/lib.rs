@@ -16,6 +16,7 @@ pub mod confirm;
 pub mod durations;
 pub mod exit;
 pub mod fields;
+pub mod labels;
 pub mod limits;
 mod listing;
 pub mod lists;
@@ -30,6 +31,7 @@ pub mod pem_file;
 mod table;
 pub mod terminal;
 mod times;
+mod version;
 pub mod wrap;
 
 use std::{

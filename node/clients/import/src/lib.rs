@@ -20,9 +20,11 @@ pub mod exported;
 pub mod formats;
 pub mod limits;
 mod passwords;
+mod pins;
 mod replies;
 mod rows;
 mod send;
+mod warnings;
 
 use quorate_api::ReplyRuleSettings;
 use quorate_core::{Channel, PasswordRules};
@@ -35,6 +37,7 @@ pub use destination::{Destination, ErrorImpact, Phase};
 pub use passwords::password_rules;
 pub use rows::{Omitted, OutgoingRow};
 pub use send::send;
+pub use warnings::Warning;
 
 /// What a file would bring in.
 pub struct Plan {
@@ -42,6 +45,15 @@ pub struct Plan {
     pub report: Report,
     pub omitted: Omitted,
     replies: Vec<ReplyRuleSettings>,
+}
+
+/// What the administrator has chosen to import.
+#[derive(Default)]
+pub struct Choices {
+    /// The channels for which addresses become factors.
+    pub channels: Vec<Channel>,
+    /// Whether the PIN of a token becomes the password of a local owner who has none.
+    pub pins_as_passwords: bool,
 }
 
 /// The result of an import. Scripts rely on these names.
@@ -59,14 +71,17 @@ pub struct ImportResult {
     /// Rows that were valid, but could not be imported in the end: how many, and the first of them with the reason.
     pub left_out: u64,
     pub first_left_out: Vec<(String, String)>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<Warning>,
 }
 
 impl Plan {
-    /// Checks what can be checked without a node. Addresses are imported for these `channels`.
-    pub fn new(mut import: Import, rules: &PasswordRules, channels: &[Channel], now_ms: u64) -> Self {
+    /// Checks what can be checked without a node.
+    pub fn new(mut import: Import, rules: &PasswordRules, choices: &Choices, now_ms: u64) -> Self {
         passwords::judge(&mut import, rules);
+        pins::settle(&mut import, choices.pins_as_passwords);
         let replies = std::mem::take(&mut import.replies);
-        let (rows, mut report, omitted) = rows::rows_of(import, channels, now_ms);
+        let (rows, mut report, omitted) = rows::rows_of(import, &choices.channels, now_ms);
         let replies = replies::rules_of(replies, &mut report);
         Self {
             rows,
@@ -74,6 +89,11 @@ impl Plan {
             omitted,
             replies,
         }
+    }
+
+    /// What the import loses, and where existing users differ from the file.
+    pub fn warnings(&self) -> Vec<Warning> {
+        warnings::of(&self.report)
     }
 
     /// Has the node check all rows without keeping them. Invalid ones are marked in the report and removed.
@@ -103,6 +123,7 @@ impl Plan {
             rows_wrong: self.report.totals().wrong,
             left_out: made.left_out + replies.left_out,
             first_left_out: left_out.chain(replies.first_left_out).collect(),
+            warnings: self.warnings(),
         })
     }
 }

@@ -135,3 +135,9 @@ pub const IMPORT_ORDERS: u32 = 8;
 
 /// Pause before each of these retries.
 pub const IMPORT_PAUSE: Duration = Duration::from_secs(1);
+
+/// How many hashes of PINs are computed only to make a note exact. Each takes about a third of a second.
+pub const PINS_CHECKED: usize = 16;
+
+/// How many users or tokens a warning names. The dry run has a note at each row.
+pub const WARNING_SUBJECTS: usize = 20;

@@ -1,6 +1,7 @@
 //! Converts the content of a file into rows for a node, and adds the node's findings to the report.
 
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
+use quorate_address::MailAddress;
 use quorate_api::{
     Argon2idHash, Confidential, CreateToken, FieldProblem, ForeignHash, ForeignScheme, ImportRow, ImportedToken,
     ImportedUser, TokenKind,
@@ -45,7 +46,7 @@ pub fn rows_of(import: Import, channels: &[Channel], now_ms: u64) -> (Vec<Outgoi
 pub struct Omitted {
     /// Passwords whose hash cannot be verified.
     pub passwords: u64,
-    /// Users with a number or an address for a channel that was not chosen.
+    /// Users with a phone number for no chosen channel, or with an email address that is not valid.
     pub addresses: u64,
 }
 
@@ -55,15 +56,7 @@ fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut
         None => (),
         Some(ImportedPassword::Clear(clear)) => password = Some(Confidential::new(clear.as_str())),
         Some(ImportedPassword::Hash(hash)) => match hash.argon2id() {
-            Some(parts) => {
-                password_hash = Some(Argon2idHash {
-                    memory_kib: parts.memory_kib,
-                    passes: parts.passes,
-                    lanes: parts.lanes,
-                    salt: Confidential::new(HEXLOWER.encode(&parts.salt)),
-                    hash: Confidential::new(HEXLOWER.encode(&parts.hash[..])),
-                });
-            }
+            Some(parts) => password_hash = Some(argon2id(&parts)),
             None => match hash.foreign() {
                 Some(hash) => foreign_hash = Some(foreign(&hash)),
                 None => left.passwords += 1,
@@ -74,7 +67,13 @@ fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut
         let address = address.as_deref().filter(|_| channels.contains(&channel));
         address.map(Confidential::from)
     };
+    // An address that no one has asked for must not make its row invalid.
+    let for_invitations = match &user.mail {
+        Some(mail) if !channels.contains(&Channel::Email) && MailAddress::parse(mail).is_ok() => Some(mail.as_str()),
+        _ => None,
+    };
     let row = ImportedUser {
+        invitation_email: for_invitations.map(Confidential::from),
         name: user.name.to_string(),
         password,
         password_hash,
@@ -94,7 +93,8 @@ fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut
         foreign_hash,
     };
     let mobile_is_taken = row.sms.is_some() || row.voice.is_some();
-    let lost = (user.mobile.is_some() && !mobile_is_taken) || (user.mail.is_some() && row.email.is_none());
+    let mail_is_taken = row.email.is_some() || row.invitation_email.is_some();
+    let lost = (user.mobile.is_some() && !mobile_is_taken) || (user.mail.is_some() && !mail_is_taken);
     left.addresses += u64::from(lost);
     row
 }
@@ -102,6 +102,16 @@ fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut
 /// The first of several languages, in the format of directories (RFC 2798 section 2.7): `de-AT, en;q=0.8`.
 fn first_language(several: &str) -> &str {
     several.split([',', ';']).next().unwrap_or_default().trim()
+}
+
+fn argon2id(parts: &crate::formats::Argon2id) -> Argon2idHash {
+    Argon2idHash {
+        memory_kib: parts.memory_kib,
+        passes: parts.passes,
+        lanes: parts.lanes,
+        salt: Confidential::new(HEXLOWER.encode(&parts.salt)),
+        hash: Confidential::new(HEXLOWER.encode(&parts.hash[..])),
+    }
 }
 
 fn foreign(hash: &crate::formats::ForeignHash) -> ForeignHash {
@@ -196,7 +206,9 @@ fn token_row(token: crate::formats::ImportedToken, now_ms: u64) -> Result<Import
             create.counter = (last > 0).then(|| last.saturating_add(1));
         }
     }
+    let pin = token.pin_hash.and_then(|text| crate::pins::parse(&text)?.argon2id());
     Ok(ImportRow::Token(ImportedToken {
+        owner_password_hash: pin.as_ref().map(argon2id),
         owner: token.owner.as_ref().map(ToString::to_string),
         token: create,
         disabled: !token.enabled,
@@ -243,6 +255,12 @@ pub fn note(report: &mut Report, row: u64, note: Message) {
     }
 }
 
+pub fn remove_note(report: &mut Report, row: u64, note: &Message) {
+    if let Some(found) = find(report, row) {
+        found.notes.retain(|other| other != note);
+    }
+}
+
 fn set(report: &mut Report, row: u64, outcome: Outcome) {
     if let Some(found) = find(report, row).filter(|found| found.outcome.is_ok()) {
         found.outcome = outcome;
@@ -282,7 +300,7 @@ mod tests {
         assert_eq!(alice.language, "de-AT", "the first of several");
         assert_eq!(alice.sms.as_ref().map(Confidential::expose), Some("+491712345667"));
         assert!(alice.email.is_none() && alice.voice.is_none() && alice.password_hash.is_some());
-        assert_eq!(without.addresses, 1);
+        assert!(alice.invitation_email.is_some() && without.addresses == 0);
         let noted = |row: usize, note: &str| report.rows[row].notes.iter().any(|found| found.contains(note));
         assert!(noted(1, "{SSHA} hash is weak") && noted(2, "DES crypt hash cannot be verified"));
         let ImportRow::User(bob) = &rows[1].row else {

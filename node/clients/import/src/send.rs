@@ -15,7 +15,7 @@ use crate::{Destination, ErrorImpact, Phase, limits};
 /// The node does not answer, or refuses the request.
 pub async fn look<D: Destination>(api: &D, rows: &mut Vec<OutgoingRow>, report: &mut Report) -> Result<(), D::Error> {
     let import: Import = api.call(endpoints::BEGIN_IMPORT, &[], None).await?;
-    let said = gather(api, &import.id, rows, true, report).await;
+    let said = gather(api, &import, rows, true, report).await;
     // This import holds nothing; if the request fails, the node forgets it after half an hour.
     let _ = api.call(endpoints::DROP_IMPORT, &[&import.id], None).await;
     let wrong = said?;
@@ -40,7 +40,7 @@ pub async fn send<D: Destination>(
 ) -> Result<Import, D::Error> {
     let import: Import = api.call(endpoints::BEGIN_IMPORT, &[], None).await?;
     let done = async {
-        gather(api, &import.id, rows, false, report).await?;
+        gather(api, &import, rows, false, report).await?;
         commit(api, &import.id, rows.len(), skip_wrong).await
     };
     let done = done.await;
@@ -53,7 +53,7 @@ pub async fn send<D: Destination>(
 /// Sends the rows, and returns the positions of the invalid ones.
 async fn gather<D: Destination>(
     api: &D,
-    import: &str,
+    import: &Import,
     rows: &[OutgoingRow],
     only_look: bool,
     report: &mut Report,
@@ -64,11 +64,14 @@ async fn gather<D: Destination>(
     while sent < rows.len() {
         api.progress(phase, sent, rows.len());
         let page = page(&rows[sent..], only_look);
-        let asked = GatherRows {
+        let mut asked = GatherRows {
             only_look,
             rows: rows[sent..sent + page].iter().map(|one| one.row.clone()).collect(),
         };
-        let said = api.call(endpoints::GATHER_ROWS, &[import], Some(&asked)).await?;
+        if !import.takes_invitation_email {
+            leave_out_addresses(&mut asked.rows, report);
+        }
+        let said = api.call(endpoints::GATHER_ROWS, &[&import.id], Some(&asked)).await?;
         for row in said.wrong {
             let place = sent + row.row as usize;
             if let Some(one) = rows.get(place) {
@@ -76,14 +79,29 @@ async fn gather<D: Destination>(
                 wrong.insert(place);
             }
         }
-        for row in said.there.into_iter().filter(|_| only_look) {
-            if let Some(one) = rows.get(sent + row as usize) {
-                rows::note(report, one.from, msg::row_exists());
+        if only_look {
+            let there = said.there.iter().map(|row| (*row, msg::row_exists()));
+            for (row, note) in there.chain(said.notes.iter().map(|it| (it.row, (&it.note).into()))) {
+                if let Some(one) = rows.get(sent + row as usize) {
+                    rows::note(report, one.from, note);
+                }
             }
         }
         sent += page;
     }
     Ok(wrong)
+}
+
+fn leave_out_addresses(rows: &mut [ImportRow], report: &mut Report) {
+    let note = msg::node_takes_no_addresses();
+    for row in rows {
+        if let ImportRow::User(user) = row
+            && user.invitation_email.take().is_some()
+            && !report.notes.contains(&note)
+        {
+            report.notes.push(note.clone());
+        }
+    }
 }
 
 /// How many rows go into one request. Limits: its size, and the passwords that a node can hash before it must answer.

@@ -65,7 +65,10 @@ impl ExternalServices {
             .into_iter()
             .flat_map(|(_, standing)| standing.certificates);
         let by_server = BTreeMap::from_iter(all).into_iter();
-        by_server.map(|(server, at_ms)| Expiry::new(ExpiryKind::DirectoryServer, &server, at_ms))
+        by_server.map(|(server, (at_ms, overdue_ms))| Expiry {
+            overdue_ms,
+            ..Expiry::new(ExpiryKind::DirectoryServer, &server, at_ms)
+        })
     }
 
     pub(crate) fn directory_services(&self) -> Vec<Service> {

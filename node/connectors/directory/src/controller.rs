@@ -157,7 +157,7 @@ impl Endpoint {
 
     /// Records the certificate of a new connection.
     pub(crate) fn presented(&self, leaf: Option<&Leaf>) {
-        self.certificate.lock().expiry = leaf.map(|it| CertificateExpiry(it.expires_s));
+        self.certificate.lock().expiry = leaf.map(CertificateExpiry::of);
     }
 
     /// Whether it is time to connect only to read the certificate. True once in each interval.

@@ -75,6 +75,8 @@ pub struct Group {
     pub cn: String,
     /// A filter that finds the entry whatever its name; empty if its unique ID cannot be read.
     pub unique_id: String,
+    /// The same for another ID. In 389 Directory Server and FreeIPA, an older entry can gain `entryUUID` at any time.
+    pub second_id: Option<String>,
     /// Whether the person is in it only through groups that the base or the filter excludes. It must grant nothing.
     pub only_restricts: bool,
 }

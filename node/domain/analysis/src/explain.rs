@@ -74,9 +74,12 @@ impl Assessor<'_> {
         let has = context
             .user
             .map(|user| self.current(context.client, &plan, user, Checks::All));
-        let admitted = has.as_ref().filter(|_| rejections.is_empty());
+        let strength = match &has {
+            Some(has) if rejections.is_empty() => strength::highest(&plan, has, context.now_ms),
+            _ => None,
+        };
         Some(Explanation {
-            strength: admitted.and_then(|has| strength::highest(&plan, has, context.now_ms)),
+            strength,
             factors: factors(&plan, has.as_ref()),
             shortfall: context.requested.and_then(|requested| shortfall(&plan, requested)),
             plan,

@@ -140,12 +140,16 @@ impl Comparison<'_, '_> {
         if client.id == ClientId::CONSOLE && later.is_some_and(|(_, user)| user.role == Role::User) {
             return Vec::new();
         }
-        let loss = |assumed| {
+        let loss = |assumed: Assumptions| {
             let then = later.map(|(client, user)| self.after.assess(client, user, assumed).0);
             if then.is_some_and(Readiness::can_log_in) {
                 return None;
             }
-            let (now, application) = self.before.assess(client, user, assumed);
+            let checks = match checks {
+                Checks::Refusing => Checks::RefusingBefore,
+                other => other,
+            };
+            let (now, application) = self.before.assess(client, user, Assumptions { checks, ..assumed });
             now.can_log_in()
                 .then(|| (application, then.and_then(Readiness::obstacle)))
         };

@@ -15,7 +15,7 @@ pub(crate) fn highest(plan: &Plan, has: &Credentials<'_>, now_ms: u64) -> Option
             std::cmp::Reverse(token.ceiling.unwrap_or(Strength::PhishingResistant)),
         )
     });
-    let wanted = plan.factors().iter().filter_map(|it| it.code_kinds()).count();
+    let wanted = plan.code_count();
     let kinds = tokens.chunk_by(|one, other| one.kind.code_kind() == other.kind.code_kind());
     let tokens = Vec::from_iter(kinds.flat_map(|same| same.iter().take(wanted.max(1))));
     let codes = Vec::from_iter(tokens.iter().map(|token| ProvenCode {

@@ -91,7 +91,7 @@ pub use self::{
             Replacement, Report, Reset, ResetAddress, ResetClaim, ResetStage, Restrictions, Retention, Role, RoleRule,
             SavedView, SealedTlsSession, SentCode, SessionOffer, SessionRecord, SharedProof, SpentForm, SsoClaim,
             SsoSession, SsoUse, StaffRank, Standing, StartedLogin, Station, TextPurpose, Token, TokenKind, Trust,
-            Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin, is_multi_factor, site_of,
+            Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin, site_of,
         },
         records::{Deadline, DeadlineNotes, DeadlineWarning, Departures, Purpose, Rollout, Strength, Wave, Weakness},
         state::{

@@ -173,6 +173,9 @@ pub struct AuditVerification {
     /// Where the verification failed, and why.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem: Option<String>,
+    /// Set if the only problem is that this record, and perhaps later ones, come from a later release.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unreadable_seq: Option<u64>,
 }
 
 /// A head signed by a node.

@@ -9,7 +9,7 @@ use crate::Modes;
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct RadiusSettings {
     /// The ID of a device preset. Choosing another preset also sets the device type, modes, methods, retries and group
     /// attribute, except for those that the same request sets.
@@ -60,7 +60,7 @@ pub struct RadiusSettings {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct LdapSettings {
     /// ID or name of the directory that searches are passed to. Empty: only binds are answered.
     pub directory: Option<String>,

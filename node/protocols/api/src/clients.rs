@@ -100,7 +100,7 @@ pub struct Client {
     /// Whether it is a SAML client that checks the password itself.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub second_factor_only: bool,
-    /// Whether users can enrol their first token at this second-factor-only client.
+    /// Whether users can enrol their first token at this client, which checks the password itself.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub enrol_first_factor: bool,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -158,7 +158,7 @@ pub struct DeviceProblem {
 /// A network from which one kind of factor is not required, as long as another factor remains.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct TrustedNetwork {
     pub network: String,
     pub waives: Waives,
@@ -177,7 +177,7 @@ pub enum Waives {
 /// How users can log in through this client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct Modes {
     /// Password and code are typed in one field.
     pub one_step: bool,
@@ -266,8 +266,8 @@ pub struct ClientSettings {
     /// Only for a new SAML client: whether it checks the password itself. Its requests must then be signed, and name
     /// the user in a `Subject`. Default: `false`.
     pub second_factor_only: Option<bool>,
-    /// With `duo` or `second_factor_only`: whether users can enrol their first token after the client has checked
-    /// their password. Default: `false`.
+    /// With `entra`, `duo` or `second_factor_only`: whether users can enrol their first token after the client has
+    /// checked their password. Default: `false`.
     pub enrol_first_factor: Option<bool>,
     /// The claims or SAML attributes that it receives. Replaces the whole list.
     pub attributes: Option<Vec<AttributeRule>>,
@@ -308,4 +308,7 @@ pub struct RotateSecret {
     /// To end this, send another request with `false`. Not for Duo plugins, which have one secret.
     #[serde(default)]
     pub keep_current: bool,
+    /// For a Duo plugin: whether it also gets a new client ID. Duo's library for Java refuses most IDs from before 0.6.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub new_client_id: bool,
 }

@@ -43,7 +43,7 @@ pub enum BackupStorage {
 /// A directory on each node.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct BackupDirectory {
     /// An absolute path; absent for each node's default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -54,7 +54,7 @@ pub struct BackupDirectory {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct S3Storage {
     /// Such as `s3://backups/quorate`.
     pub bucket: String,
@@ -118,7 +118,7 @@ pub enum HttpsCertificate {
 /// A certificate from your own CA or a commercial one.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct UploadedCertificate {
     /// The certificate and its issuers, in any order. In a change, it may also contain the key.
     pub certificate_pem: String,
@@ -141,7 +141,7 @@ pub struct CertificateSummary {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct AcmeSettings {
     /// The URL of its directory.
     pub directory: String,

@@ -73,7 +73,7 @@ pub struct ControllerState {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct DirectoryConnection {
     #[serde(default)]
     pub kind: DirectoryKind,
@@ -153,7 +153,7 @@ pub struct DirectoryConnection {
 /// How the nodes log in to the Netlogon service of the controllers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct DirectoryNetlogon {
     /// The NetBIOS name of the domain.
     #[serde(default)]
@@ -170,7 +170,7 @@ pub struct DirectoryNetlogon {
 /// The computer account of one node in an Active Directory domain.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct ComputerAccount {
     /// The name of the node. It does not have to be in the cluster yet.
     pub node: String,
@@ -198,7 +198,7 @@ pub enum DirectoryKind {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct DirectoryAttributes {
     pub name: Option<String>,
     pub unique_id: Option<String>,
@@ -223,7 +223,7 @@ pub struct DirectoryAttributes {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct DirectoryGroups {
     pub base: Option<String>,
     pub filter: Option<String>,

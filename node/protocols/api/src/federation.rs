@@ -11,7 +11,7 @@ use crate::CodedMessage;
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct OidcSettings {
     /// Compared exactly, except for the port of a loopback address.
     #[serde(deserialize_with = "crate::lists::urls")]
@@ -57,7 +57,7 @@ pub struct OidcSettings {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct SamlSettings {
     /// Only for a new client: `microsoft_365`, `adfs`, `google_workspace`, `salesforce`, `aws`, `globalprotect`,
     /// `cisco_asa` or `fortigate`.
@@ -112,7 +112,7 @@ pub struct SamlSettings {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct EntraSettings {
     pub tenant_id: Option<String>,
     /// The application ID of the app registration in Entra ID.
@@ -126,7 +126,7 @@ pub struct EntraSettings {
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct DuoSettings {
     /// Where users may return after the second factor.
     #[serde(deserialize_with = "crate::lists::urls")]
@@ -136,7 +136,7 @@ pub struct DuoSettings {
 /// Adds values to one claim or SAML attribute. Several rules can have the same name.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct AttributeRule {
     pub name: String,
     /// `field`, `constant` or `groups`.

@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Confidential, CreateToken, FieldProblem};
+use crate::{CodedMessage, Confidential, CreateToken, FieldProblem};
 
 /// An import and its progress.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -14,6 +14,9 @@ use crate::{Confidential, CreateToken, FieldProblem};
 pub struct Import {
     /// `i-` and 16 hexadecimal digits.
     pub id: String,
+    /// Whether a user's row can have `invitation_email`. Nodes before 0.6 refuse that field.
+    #[serde(default)]
+    pub takes_invitation_email: bool,
     /// Valid rows that are waiting to be imported.
     pub waiting: u64,
     /// Rows that were invalid when they were sent.
@@ -100,6 +103,8 @@ pub struct ImportedUser {
     pub mobile_self_enrolled: bool,
     /// The hash of the password from another product, if it is not Argon2id.
     pub foreign_hash: Option<ForeignHash>,
+    /// An email address that gets invitations but no codes. It is stored as an unverified `email` token.
+    pub invitation_email: Option<Confidential>,
 }
 
 /// A password hash from another product. It is wrapped in Argon2id, and replaced by a hash of the password itself after
@@ -154,7 +159,7 @@ pub enum ForeignScheme {
 /// An Argon2id hash, version 19 (RFC 9106), with 16 bytes of salt and 32 bytes of hash.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct Argon2idHash {
     /// Memory in KiB, at most 65,536.
     pub memory_kib: u32,
@@ -181,6 +186,9 @@ pub struct ImportedToken {
     /// Whether its user enrolled it with a single factor. Such a token gets the `ceiling` `sfa`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub self_enrolled: bool,
+    /// The hash of the token's PIN. It becomes the password of an owner who is an existing local user without one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner_password_hash: Option<Argon2idHash>,
 }
 
 /// The result for a page of rows. Rows that are not listed here will be imported.
@@ -190,6 +198,18 @@ pub struct GatheredRows {
     /// Positions, from 0, of rows whose user or token already exists.
     pub there: Vec<u32>,
     pub wrong: Vec<WrongRow>,
+    /// What valid rows say that will not apply, such as the end date of a user who exists with another one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<RowNote>,
+}
+
+/// A note on a valid row.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct RowNote {
+    /// Its position in the page, from 0.
+    pub row: u32,
+    pub note: CodedMessage,
 }
 
 /// An invalid row.

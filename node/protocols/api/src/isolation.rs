@@ -10,7 +10,7 @@ pub const UNHEARD_HEADER: &str = "quorate-unheard";
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct IsolationSettings {
     /// The names of the nodes. An empty list turns isolation off, whatever the other fields say.
     #[serde(deserialize_with = "crate::lists::entries")]

@@ -91,6 +91,7 @@ pub mod rollout;
 pub mod rules;
 mod scopes;
 pub mod sessions;
+mod shared;
 pub mod signing_keys;
 pub mod statistics;
 pub mod texts;
@@ -148,7 +149,7 @@ pub use health::{Check, Readiness};
 pub use helpdesk::{AskedCaller, CallerOutcome, Identification, IdentifyCaller, ReplaceTokens};
 pub use imports::{
     Argon2idHash, CommitImport, ForeignHash, ForeignScheme, GatherRows, GatheredRows, Import, ImportRow, ImportedToken,
-    ImportedUser, LeftOut, WrongRow,
+    ImportedUser, LeftOut, RowNote, WrongRow,
 };
 pub use invitations::{EnrolmentLink, Invitation, Invite, Invited, SendEnrolmentLink};
 pub use isolation::{

@@ -54,7 +54,6 @@ fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
 /// The users whom a change would lock out: those who can log in somewhere now, but could not after the change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
 pub struct Lockouts {
     /// Number of users.
     pub would_lock_out: u64,

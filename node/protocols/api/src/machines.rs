@@ -8,7 +8,7 @@ use crate::Confidential;
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct MachineSettings {
     /// For how many days after an online logon a user can log on offline. Default: 0, no offline logon.
     pub offline_days: Option<u32>,

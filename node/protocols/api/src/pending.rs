@@ -17,7 +17,6 @@ pub struct ConfirmQuery {
 /// A change that is undone automatically unless it is confirmed in time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
 pub struct PendingChange {
     pub id: String,
     /// The kind of change, as in the audit: `change_rule`.

@@ -101,7 +101,7 @@ pub struct PushSubscription {
 /// The question whether this login is the user's own. Show all fields to the user.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct PhoneQuestion {
     pub id: String,
     pub user: String,

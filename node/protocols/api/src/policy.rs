@@ -145,7 +145,7 @@ pub struct ChangePolicy {
 /// The domain of users who are in no directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct LocalDomain {
     /// What they may type with their name, such as a NetBIOS name or an email domain; at most 16. A change replaces the
     /// whole list.

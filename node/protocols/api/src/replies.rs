@@ -43,7 +43,7 @@ pub struct ReplyRule {
 /// The conditions of a reply rule, all of which must be met. An absent or empty condition is always met.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct ReplyConditions {
     /// The login comes through one of these clients: IDs or names in requests, IDs in responses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -67,7 +67,7 @@ pub struct ReplyConditions {
 /// A RADIUS attribute of an accept.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct ReplyAttribute {
     /// The name, as `GET /reply-attributes` lists it. For other vendors: `Attr-26.VENDOR.NUMBER`.
     #[cfg_attr(test, schema(example = "Tunnel-Private-Group-Id"))]

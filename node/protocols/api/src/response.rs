@@ -6,13 +6,17 @@ use crate::Endpoint;
 use crate::described::Shape;
 use crate::endpoints::{Visitor, visit_all};
 
-/// Decodes the body of a response.
+/// Decodes the body of a response, and ignores unknown fields.
 ///
 /// # Errors
 /// If it is not the JSON of a `T`.
 #[inline(never)]
 pub fn decode<T: DeserializeOwned>(json: &[u8]) -> serde_json::Result<T> {
-    serde_json::from_slice(json)
+    serde_json::from_slice(json).or_else(|_| {
+        // Slower, and only needed for a node of a later release.
+        let _lenient = crate::shared::InResponse::enter();
+        serde_json::from_slice(json)
+    })
 }
 
 /// The addresses of [`decode`] for all responses. Nothing needs to call this: it makes the compiler generate the

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// A group with its own enrolment deadline in an application.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(deny_unknown_fields, remote = "Self")]
 pub struct Wave {
     pub group: String,
     /// In ms since 1970.

@@ -212,8 +212,9 @@ pub struct ChangeUser {
     /// The mobile number of a directory user. It is written to the directory if its settings permit it. An empty value
     /// removes it.
     pub mobile: Option<String>,
-    /// The email address of a directory user. It is written to the directory if its settings permit it. An empty value
-    /// removes it.
+    /// The email address. A directory user's is written to the directory if its settings permit it. A local user's
+    /// replaces the unverified `email` tokens and ends an open invitation, which needs the permission `manage_tokens`.
+    /// An empty value removes it.
     pub mail: Option<String>,
     /// The ID or name of the manager, who approves logins where an application says so. An empty value removes it;
     /// the directory's then applies.

@@ -63,7 +63,7 @@ impl Plugin<'_> {
     /// Verifies the parameter `request`. Only `state` and `nonce` can stand beside it, and a signed value wins.
     pub fn read_request(self, parameters: &Parameters, now_s: u64) -> Result<Request, JwtError> {
         let token = Jwt::parse(parameters.get("request").unwrap_or_default())?;
-        let claims = token.verify_shared(SharedKey(self.secret))?;
+        let claims = &with_numeric_times(token.verify_shared(SharedKey(self.secret))?)?;
         let seconds = |claim: &str| claims[claim].as_f64().map(|it| it as u64);
         let (expires_s, latest_s) = (seconds("exp").unwrap_or(0), now_s + limits::CLOCK_SKEW_S);
         if expires_s.saturating_add(limits::CLOCK_SKEW_S) <= now_s {
@@ -109,8 +109,8 @@ impl Plugin<'_> {
 
     /// Checks the client assertion of a token request. That of a health check is not valid there.
     pub fn check_assertion(self, assertion: &Jwt, now_s: u64) -> Result<(), JwtError> {
-        let claims = assertion.verify_shared(SharedKey(self.secret))?;
-        jwt::check_assertion(claims, self.client_id, &self.token_url(), now_s).map(drop)
+        let claims = with_numeric_times(assertion.verify_shared(SharedKey(self.secret))?)?;
+        jwt::check_assertion(&claims, self.client_id, &self.token_url(), now_s).map(drop)
     }
 
     /// The response to a token request. Libraries require an access token, but no endpoint accepts it.
@@ -166,7 +166,22 @@ pub fn is_registered(registered: &str, asked: &str) -> bool {
 
 /// Whether verified claims are those of a recent health check. Users see other tokens that the same secret has signed.
 pub fn is_health_assertion(claims: &Value, client_id: &str, origin: &str, now_s: u64) -> bool {
-    jwt::check_assertion(claims, client_id, &format!("{origin}{HEALTH_CHECK}"), now_s).is_ok()
+    let url = format!("{origin}{HEALTH_CHECK}");
+    with_numeric_times(claims).is_ok_and(|claims| jwt::check_assertion(&claims, client_id, &url, now_s).is_ok())
+}
+
+/// The library for C# writes every claim as a string. A time that cannot be read must not pass for a wrong clock.
+fn with_numeric_times(claims: &Value) -> Result<Value, JwtError> {
+    let mut claims = claims.clone();
+    for name in ["exp", "nbf", "iat"] {
+        match &claims[name] {
+            Value::Number(_) => {}
+            Value::Null if name != "exp" => {}
+            Value::String(digits) => claims[name] = digits.parse::<u64>().map_err(|_| JwtError::Claim(name))?.into(),
+            _ => return Err(JwtError::Claim(name)),
+        }
+    }
+    Ok(claims)
 }
 
 /// The body of the response to a health check.
@@ -222,6 +237,8 @@ mod tests {
         assert_eq!(read(PLUGIN.secret, "exp", json!(940)), Err(JwtError::Expired));
         for (claim, value) in [
             ("exp", json!(1e30)),
+            ("exp", json!("soon")),
+            ("exp", Value::Null),
             ("aud", json!("https://idp.test.example")),
             ("iss", json!("d")),
             ("client_id", json!("d")),

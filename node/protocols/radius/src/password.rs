@@ -1,8 +1,8 @@
 //! User-Password: hidden with the shared secret in blocks of 16 octets (RFC 2865 §5.2).
 //!
 //! The sender pads the password with NULs to a whole block and does not transmit its length. Trailing NULs are
-//! therefore removed, and a password cannot end in one. Inner NULs are kept: truncating at the first one would make
-//! `abc\0wrong` equal to `abc`.
+//! therefore removed, and a password cannot end in one. Older versions of pam_radius and some switches leave other
+//! bytes after the first NUL.
 
 use zeroize::Zeroizing;
 
@@ -24,6 +24,14 @@ pub(crate) fn reveal(hidden: &[u8], secret: &SharedSecret, request: &Authenticat
     Some(password)
 }
 
+/// What was typed: the text before the first NUL. Noise that starts with a NUL must not pass for an empty field.
+pub(crate) fn terminated(mut password: Zeroizing<Vec<u8>>) -> Zeroizing<Vec<u8>> {
+    if let Some(end @ 1..) = password.iter().position(|&octet| octet == 0) {
+        password.truncate(end);
+    }
+    password
+}
+
 /// How much a revealed password looks like something that was typed. A wrong secret yields text once in about a million
 /// times.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,6 +40,8 @@ pub enum Legibility {
     Noise,
     /// It may be text in an old 8-bit encoding. One in ten short passwords looks like that under a wrong secret.
     EightBit,
+    /// Text, then a NUL and whatever the device had left in its buffer.
+    Terminated,
     /// UTF-8 without control characters, then padding.
     Text,
 }
@@ -41,9 +51,13 @@ impl Packet<'_> {
     pub fn legibility(&self, secret: &SharedSecret) -> Option<Legibility> {
         let hidden = self.first(AttributeType::USER_PASSWORD)?;
         let password = reveal(hidden, secret, &self.authenticator())?;
-        let text = std::str::from_utf8(&password);
-        Some(if text.is_ok_and(|text| !text.contains(char::is_control)) {
+        let is_text = |bytes: &[u8]| std::str::from_utf8(bytes).is_ok_and(|text| !text.contains(char::is_control));
+        // Noise often has a NUL after a letter or two, but hardly ever after as many as a code has.
+        let before_nul = password.split(|octet| *octet == 0).next().unwrap_or_default();
+        Some(if is_text(&password) {
             Legibility::Text
+        } else if before_nul.len() >= 6 && is_text(before_nul) {
+            Legibility::Terminated
         } else if password.iter().any(u8::is_ascii_control) {
             Legibility::Noise
         } else {
@@ -76,10 +90,11 @@ mod tests {
     }
 
     #[test]
-    fn octets_after_an_inner_nul_still_count() {
-        let hidden = hide(b"abc\0wrong", b"s", &[7; 16]);
-        let revealed = reveal(&hidden, &SharedSecret::new(b"s"), &[7; 16]);
-        assert_eq!(&revealed.unwrap()[..], b"abc\0wrong");
+    fn a_password_ends_at_its_first_nul_unless_that_empties_it() {
+        for (sent, typed) in [(&b"abc\0\0Qz\x11"[..], &b"abc"[..]), (b"\0abc", b"\0abc")] {
+            let revealed = reveal(&hide(sent, b"s", &[7; 16]), &SharedSecret::new(b"s"), &[7; 16]);
+            assert_eq!(&terminated(revealed.unwrap())[..], typed);
+        }
     }
 
     #[test]

@@ -102,12 +102,12 @@ impl AccessRequest {
             .or((protocol == Protocol::Eap).then_some(&[]))
             .ok_or(ParseError::NoUserName)?;
         let password = match hidden {
-            Some(hidden) => password::reveal(hidden, secret, &packet.authenticator()),
+            Some(hidden) => password::reveal(hidden, secret, &packet.authenticator()).map(password::terminated),
             None => Some(Zeroizing::default()),
         };
         let owned = |kind| single(packet, kind).map(|value| value.map(<[u8]>::to_vec));
         Ok(Self {
-            user_name: user_name.to_vec(),
+            user_name: without_terminator(user_name).to_vec(),
             protocol,
             password: password.ok_or(ParseError::PasswordLength)?,
             response: match protocol {
@@ -125,6 +125,14 @@ impl AccessRequest {
             calling_station_id: owned(AttributeType::CALLING_STATION_ID)?,
             reply_to: ReplyTo::of(packet),
         })
+    }
+}
+
+/// Some devices send the NUL that ends a string in C.
+fn without_terminator(name: &[u8]) -> &[u8] {
+    match name {
+        [text @ .., 0] if !text.is_empty() => text,
+        _ => name,
     }
 }
 

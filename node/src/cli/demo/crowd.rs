@@ -86,8 +86,7 @@ fn user_and_token(row: &Row, hash: &Argon2idHash) -> [OutgoingRow; 2] {
             secret_base32: Some(Confidential::from(row.seed_base32.as_str())),
             ..CreateToken::default()
         },
-        disabled: false,
-        self_enrolled: false,
+        ..ImportedToken::default()
     };
     // These rows come from no file, so no report refers to them.
     [ImportRow::User(user), ImportRow::Token(token)].map(|row| OutgoingRow { row, from: 0 })

@@ -69,6 +69,7 @@ pub const PERMISSIONS: Check = Check(
     "permissions",
     Help::at("docs/guide/operate/monitoring.md#data-directory-and-permissions"),
 );
+pub const LABELS: Check = Check("labels", Help::at("docs/guide/connect/many-devices.md#labels"));
 pub const REFERENCES: Check = Check("references", Help::at("docs/guide/users/renames.md"));
 pub const REPLICA: Check = Check("replica", Help::at("docs/guide/install/replicas.md#a-replica-is-down"));
 pub const QUORUM: Check = Check("cluster", Help::at("docs/guide/operate/runbooks/lost-majority.md"));

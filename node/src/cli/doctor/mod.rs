@@ -8,6 +8,7 @@ mod finding;
 mod health;
 mod isolation;
 mod jobs;
+mod labels;
 mod links;
 mod listeners;
 mod local_reads;
@@ -98,6 +99,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             findings.push(weakest::check(&api).await);
             findings.extend(admins::check(&api).await);
             findings.extend(references::check(&api).await);
+            findings.extend(labels::check(&api).await);
             findings.extend(retention::check(&api).await);
             findings.extend(addresses::check(&api).await);
             findings.extend(tls_profiles::check(&api).await);

@@ -1,6 +1,6 @@
 //! Quorate as an external MFA method, for a mock of Entra ID on loopback.
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use cluster_tests::http::{Browser, Pairs, Response, changed};
 use cluster_tests::{Expect, otp, users::PASSWORD, with_cluster};
 use quorate_signing::KeyType;
@@ -33,7 +33,9 @@ fn entra_id_gets_a_token_only_for_a_factor_of_the_user_that_it_names() {
                 bad_requests,
                 renamed_users_and_requested_methods,
                 another_users_factor,
-                no_factor
+                a_self_enrolled_token_within_its_ceiling,
+                no_factor,
+                a_first_token
             ]
         )
     });
@@ -168,6 +170,24 @@ fn another_users_factor(entra: &Entra<'_>) -> Result<()> {
     Ok(())
 }
 
+/// Entra ID counts every answer as MFA.
+fn a_self_enrolled_token_within_its_ceiling(entra: &Entra<'_>) -> Result<()> {
+    let (site, browser) = (&entra.site, &mut entra.site.browser());
+    site.node.api().add_user("ivy")?;
+    let secret = "3132333435363738393031323334353637383930";
+    let header = "name,token_type,token_secret_hex,self_enrolled";
+    let file = site.file("ivy.csv", &format!("{header}\nivy,hotp,{secret},yes\n"))?;
+    site.node.cli(&format!("import {file} --yes"))?;
+    site.node
+        .cli("application create stepped --factor password --on-request code")?;
+    site.node
+        .cli("rule create nobody --client entra --user nobody --application stepped")?;
+    let page = entra.ask(browser, "ivy", &[])?;
+    has_no_token(&browser.enter(&page, "ivy", "755224")?)?;
+    site.explained("weak_login", "does not count as MFA")?;
+    site.node.cli("rule delete nobody --yes").map(drop)
+}
+
 /// Settings that let a user in without a code must not make Entra ID believe in a second factor.
 fn no_factor(entra: &Entra<'_>) -> Result<()> {
     let node = entra.site.node;
@@ -196,6 +216,24 @@ fn no_factor(entra: &Entra<'_>) -> Result<()> {
         &["client", "change", "entra", "--application", "password-only"],
         "asks for a code",
     )
+}
+
+/// For users whose password is only in Entra ID.
+fn a_first_token(entra: &Entra<'_>) -> Result<()> {
+    let (node, browser) = (entra.site.node, &mut entra.site.browser());
+    ensure!(
+        node.cli("user create jo --no-password")?
+            .contains("quorate invitation send jo")
+    );
+    node.cli("client set entra --enrol-first-factor true")?;
+    let page = entra.ask(browser, "jo", &[])?;
+    let (_, after) = page.body.split_once("secret=").with_context(|| page.to_string())?;
+    let seed = String::from_iter(after.chars().take_while(char::is_ascii_alphanumeric));
+    let code = otp::totp(&data_encoding::BASE32_NOPAD.decode(seed.as_bytes())?, otp::now_s());
+    let response = browser.enter(&page, "jo", &code)?.sent_to(&entra.callback)?;
+    entra.client.claims(&response)?.must_have(json!({"amr": ["otp"]}))?;
+    ensure!(!entra.ask(browser, "jo", &[])?.body.contains("secret="));
+    Ok(())
 }
 
 fn has_no_token(page: &Response) -> Result<()> {

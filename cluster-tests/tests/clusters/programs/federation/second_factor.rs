@@ -5,12 +5,12 @@
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::http::Response;
+use cluster_tests::http::{Browser, Response};
 use cluster_tests::{Expect, cluster::audit, otp, process};
 use quorate_signing::KeyType;
 use serde_json::{Value, json};
 
-use super::duo_plugin::DuoPlugin;
+use super::duo_plugin::{DuoPlugin, Library};
 use super::peer::{Key, unsigned};
 use super::relying_party::{CALLBACK, RelyingParty};
 use super::service_provider::{ServiceProvider, post};
@@ -22,6 +22,7 @@ pub fn second_factor_only(site: &Site<'_>) -> Result<()> {
         site,
         [
             saml_with_a_subject,
+            each_library_of_duo,
             bad_duo_requests,
             a_request_and_its_code_work_once,
             another_users_factor,
@@ -66,6 +67,27 @@ fn saml_with_a_subject(site: &Site<'_>) -> Result<()> {
     ensure!(response.text("AuthnContextClassRef") == "https://refeds.org/profile/mfa");
     is_rejected(site, &post(browser, &signed)?, "request_reused", "")?;
     ensure!(post(browser, &with("'_1'", "'_2'")?)?.is_question());
+
+    // A request for MFA takes back the waiver of a trusted network.
+    site.node.cli("client set hub --trusted-network 127.0.0.0/8=code")?;
+    let class = "<a:AuthnContextClassRef>https://refeds.org/profile/mfa</a:AuthnContextClassRef>";
+    let context = format!("{subject}<RequestedAuthnContext>{class}</RequestedAuthnContext>");
+    let asks_for_mfa = key.sign_xml(&request.replace("'_1'", "'_3'").replace(subject, &context))?;
+    let page = post(browser, &asks_for_mfa)?;
+    let response = hub.receive(&browser.enter(&page, "ivan", &user.code())?)?;
+    ensure!(response.text("AuthnContextClassRef") == "https://refeds.org/profile/mfa");
+    Ok(())
+}
+
+fn each_library_of_duo(site: &Site<'_>) -> Result<()> {
+    use Library::*;
+    let (mut plugin, user) = (DuoPlugin::create(site, "libraries")?, site.user("lena")?);
+    plugin.renew(site, "libraries")?;
+    for library in [Java, CSharp, Go, Node, Php, Vaultwarden] {
+        let enter = |browser: &mut Browser, page: &Response| browser.enter(page, "lena", &user.code());
+        let done = plugin.log_in_like(library, &mut site.browser(), "lena", enter);
+        done.with_context(|| format!("{library:?}"))?;
+    }
     Ok(())
 }
 

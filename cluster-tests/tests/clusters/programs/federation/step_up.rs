@@ -58,7 +58,7 @@ fn only_the_missing_factor(site: &Site<'_>) -> Result<()> {
     )?;
     states(&app, &weak, &json!({"acr": "sfa", "amr": ["pwd"]}))?;
     let later = app.tokens(browser, &[("acr_values", REFEDS), PASSIVE])?;
-    app.claims(&later)?.must_have(json!({"acr": REFEDS}))
+    states(&app, &later, &json!({"acr": REFEDS}))
 }
 
 fn without_single_sign_on(site: &Site<'_>) -> Result<()> {

@@ -71,4 +71,8 @@ messages! {
     has_no_passkeys() = "cannot be used with passkeys";
     use_portal_origin() = "use https://HOST with the host name of a portal, or a subdomain of it";
     is_too_long_for_browser() = "is too long for the name of a trusted browser";
+    existing_client_has_other_address() = "is not an address of the existing client with this name";
+    rename_row_or_change_client() = "give this device another name, or add the address to that client";
+    network_has_most_clients(network, most) = "{network} already has {most} clients, which is the limit";
+    use_one_client_for_devices() = "let several devices share one client, or give them their own addresses";
 }

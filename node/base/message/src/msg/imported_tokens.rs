@@ -67,4 +67,11 @@ messages! {
     pin_not_imported() = "the PIN of the token is not imported: use an application with a password, or PINs";
     includes_pin_in_code() = "makes the PIN a part of the code, which is not supported";
     has_unknown_policy(name) = "has {name}, which is unknown: the key must not be used (RFC 6030 section 5)";
+    pin_may_be_lost() = "the token may have a PIN, which is not imported: use an application with a password, or PINs";
+    privacyidea_csv_lacks_restrictions() =
+        "this export does not say which tokens are disabled, have expired or have a PIN; all are imported as \
+         enabled";
+    pin_not_used_as_password() =
+        "the PIN is not imported, because the owner is staff, has or chooses a password, or gets the PIN of an \
+         earlier token";
 }

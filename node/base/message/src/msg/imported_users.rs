@@ -38,4 +38,12 @@ messages! {
     has_wrong_number_of_values(table, found, expected) =
         "has the wrong number of values for table {table} ({found} instead of {expected})";
     is_not_a_value_list() = "is not a valid list of values";
+    restriction_not_imported(attribute) = "{attribute} restricts logins, but is not imported";
+    status_not_understood(status) = "the status {status} is not understood, and is taken as enabled";
+    account_has_ended(time) = "ended on {time} UTC, so it is disabled";
+    account_will_end(time) = "ends on {time} UTC";
+    disabled_only_in_file() = "is disabled or has ended in the file, but stays enabled here";
+    disabled_only_here() = "is enabled in the file, but stays disabled here";
+    end_date_differs() = "keeps an end date that differs from the file";
+    mfa_required_only_in_file() = "requires MFA in the file, but not here";
 }

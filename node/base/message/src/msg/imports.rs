@@ -135,5 +135,11 @@ messages! {
     row_user_disabled() = "user, disabled";
     row_group() = "group";
     row_group_of(count) = "group of {count}";
-    expiry_not_imported(attribute) = "{attribute} is not imported; disable the user if the date has passed";
+    is_ambiguous_date(value) = "{value} can mean two dates; write the year first, as in 2027-03-04";
+    host_bits_ignored(written, network) = "{written} is read as {network}, as FreeRADIUS reads it";
+    mask_of_host_ignored() =
+        "a mask beside a host's address is ignored, so only that address is accepted; for a whole network, give its \
+         first address";
+    template_not_in_file(name) = "{name} is not defined earlier in the file; copy the section “templates” to its start";
+    node_takes_no_addresses() = "email addresses are not imported, because this node is older than 0.6";
 }

@@ -43,7 +43,6 @@ messages! {
     cannot_get_link() = "cannot be sent an enrolment link";
     link_needs_portal() =
         "an administrator must first set up a portal where this user can enrol with a password and an invitation";
-    link_needs_password() = "an administrator must first set a password for this user";
     link_needs_email() = "an administrator must first make sure that email reaches this user, or set a password";
     is_chosen_by_user() = "is chosen by the user";
     link_needs_account() = "an administrator must first enable the account";
@@ -61,4 +60,7 @@ messages! {
     use_push_subscription() = "use a P-256 key pair, and an endpoint at one of the node's web_push.services";
     proves_only_password() = "proves nothing, because this user's tokens were enrolled with only the password";
     call_back_or_meet() = "call back on a known number, or meet the user";
+    link_needs_password() =
+        "this user has no password here: set one, or invite the user, which gives a code to enrol with during a \
+         login";
 }

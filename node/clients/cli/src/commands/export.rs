@@ -100,6 +100,7 @@ impl UserExport {
             return Err(Failure::refused("LDIF exports cannot include password hashes").advise("use --format csv"));
         }
         self.to.check(self.password_hashes)?;
+        crate::version::warn_if_older(api).await;
         let (mut users, mut after, mut foreign) = (Vec::new(), None, 0);
         loop {
             let asked = ExportUsers {
@@ -149,6 +150,7 @@ impl TokenExport {
     pub async fn perform(&self, api: &Api) -> Done {
         let protection = self.protection()?;
         self.to.check(protection.is_none())?;
+        crate::version::warn_if_older(api).await;
         let issuer = api.ask(endpoints::SHOW_POLICY, &[]).await?.issuer;
         let (mut tokens, mut all, mut without_seed, mut after) = (Vec::new(), 0, 0, None);
         let mut has_self_enrolled = false;

@@ -12,7 +12,7 @@ use quorate_core::PasswordRules;
 use quorate_core::limits::IMPORT_ROWS;
 use quorate_import::formats::{Charset, Format, Import, Options, Outcome, Report};
 use quorate_import::limits::INPUT_BYTES;
-use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};
+use quorate_import::{Choices, Destination, ErrorImpact, ImportResult, Phase, Plan, Warning, password_rules, unmarked};
 use quorate_message::{Message, counted};
 use serde::{Serialize, de::DeserializeOwned};
 
@@ -57,13 +57,17 @@ pub struct ImportCommand {
     /// Import the valid rows even if others are invalid
     #[arg(long)]
     partial: bool,
-    /// Import the phone numbers or email addresses in the file as tokens for this channel; repeat for more
+    /// Make the phone numbers or email addresses in the file factors for this channel; repeat for more. Otherwise, email
+    /// addresses get only invitations
     #[arg(long, value_enum, value_name = "CHANNEL")]
     send_codes_to: Vec<Channel>,
     /// Accept TOTP and HOTP keys of 10 to 15 bytes, which are weaker than RFC 4226 requires. To list them later, use
     /// `quorate token short-keys`
     #[arg(long)]
     allow_short_key: bool,
+    /// Make the PIN of a privacyIDEA token the password of its owner, if that is a local user without a password
+    #[arg(long)]
+    pins_as_passwords: bool,
 }
 
 /// A channel on which codes are sent to the imported addresses.
@@ -87,32 +91,35 @@ impl ImportCommand {
             // The failure is reported below, if the rows are valid.
             (false, Err(_)) => PasswordRules::default(),
         };
-        let channels: Vec<_> = self.send_codes_to.iter().map(|channel| channel.in_core()).collect();
-        let mut plan = Plan::new(import, &rules, &channels, now_ms());
-        let omission = (plan.omitted.addresses > 0).then(|| {
-            format!(
-                "not imported: a mobile number or email address of {}; to import them, use --send-codes-to",
+        let choices = Choices {
+            channels: self.send_codes_to.iter().map(|channel| channel.in_core()).collect(),
+            pins_as_passwords: self.pins_as_passwords,
+        };
+        let mut plan = Plan::new(import, &rules, &choices, now_ms());
+        if plan.omitted.addresses > 0 {
+            plan.report.notes.push(Message::verbatim(format!(
+                "not imported: a mobile number or an invalid email address of {}; to send codes to numbers, use --send-codes-to",
                 counted(plan.omitted.addresses, "user")
-            )
-        });
-        plan.report.notes.extend(omission.clone().map(Message::verbatim));
+            )));
+        }
         check_size(plan.rows.len())?;
         if self.dry_run {
             look_if_possible(api.as_ref().ok(), &mut plan).await;
-            return shown(context, &plan.report, self.partial);
+            return shown(context, &plan, self.partial);
         }
         if plan.report.totals().wrong > 0 && !self.partial {
-            return shown(context, &plan.report, false);
+            return shown(context, &plan, false);
         }
         let api = api?;
         plan.look(&api).await?;
         if plan.report.totals().wrong > 0 && !self.partial {
-            return shown(context, &plan.report, false);
+            return shown(context, &plan, false);
         }
+        let (notes, lacks_addresses) = (plan.report.notes.clone(), plan.omitted.addresses > 0);
         let result = plan.apply(&api, self.partial).await?;
         context.format.show(&result, result_text);
-        if let Some(omission) = omission {
-            remark(omission);
+        notes.iter().for_each(|note| remark(format!("note: {note}")));
+        if lacks_addresses {
             remark("For users who now exist, run instead: quorate token create USER --kind KIND --address ADDRESS");
         }
         match result.left_out {
@@ -216,9 +223,18 @@ fn check_size(rows: usize) -> Done {
     Err(Failure::refused(what).advise("split the file and import the parts"))
 }
 
+#[derive(Serialize)]
+struct DryRun<'a> {
+    #[serde(flatten)]
+    report: &'a Report,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<Warning>,
+}
+
 /// Shows the report, and fails if a row is invalid, unless such rows may be left out.
-fn shown(context: &Context, report: &Report, partial: bool) -> Done {
-    context.format.show(report, report_text);
+fn shown(context: &Context, plan: &Plan, partial: bool) -> Done {
+    let (report, warnings) = (&plan.report, plan.warnings());
+    context.format.show(&DryRun { report, warnings }, report_text);
     let wrong = report.totals().wrong;
     if wrong == 0 || partial {
         return Ok(());
@@ -227,7 +243,7 @@ fn shown(context: &Context, report: &Report, partial: bool) -> Done {
     Err(Failure::refused(message).advise("correct the file, or import the valid rows with --partial"))
 }
 
-fn report_text(report: &Report) -> String {
+fn report_text(DryRun { report, warnings }: &DryRun<'_>) -> String {
     let table = Table::of(&report.rows)
         .column("LINE", |row| row.line)
         .column("", |row| match row.outcome {
@@ -245,7 +261,8 @@ fn report_text(report: &Report) -> String {
             row.notes.iter().fold(outcome, |text, note| format!("{text}; {note}"))
         });
     let totals = report.totals();
-    let notes: String = report.notes.iter().map(|note| format!("{note}\n")).collect();
+    let mut notes: String = report.notes.iter().map(|note| format!("{note}\n")).collect();
+    notes.extend(warnings.iter().map(|it| format!("warning: {}\n", warning_text(it))));
     format!(
         "{}\n\n{notes}Read as {}: {}, {} valid, {} invalid, {} skipped.\nNothing was changed.",
         table.render("The file has no rows."),
@@ -279,7 +296,16 @@ fn result_text(result: &ImportResult) -> String {
     for (subject, why) in &result.first_left_out {
         lines.push(("not imported", format!("{subject}: {why}")));
     }
+    lines.extend(result.warnings.iter().map(|it| ("warning", warning_text(it))));
     facts(&lines)
+}
+
+fn warning_text(warning: &Warning) -> String {
+    let rest = match warning.rows - warning.subjects.len() as u64 {
+        0 => String::new(),
+        more => format!(", and {more} more, which --dry-run lists"),
+    };
+    format!("{} ({}{rest})", warning.message.text, warning.subjects.join(", "))
 }
 
 #[cfg(test)]

@@ -70,13 +70,12 @@ impl RiskCommand {
 
 impl TripOptions {
     fn request(self) -> Done<SetTrip> {
-        let time = |text: &str| match text {
-            "never" => Err(Failure::refused("a trip needs a start and an end")),
-            _ => times::coming_ms(text),
-        };
+        if self.until == "never" || self.from.as_deref() == Some("never") {
+            return Err(Failure::refused("a trip needs a start and an end"));
+        }
         Ok(SetTrip {
-            from_ms: self.from.as_deref().map(time).transpose()?,
-            until_ms: time(&self.until)?,
+            from_ms: self.from.as_deref().map(times::coming_ms).transpose()?,
+            until_ms: times::deadline_ms(&self.until)?,
             countries: self.to,
         })
     }

@@ -263,8 +263,8 @@ struct UserChange {
     /// Mobile number of a directory user, written to the directory; "" removes it
     #[arg(long)]
     mobile: Option<String>,
-    /// Email address of a directory user, written to the directory; "" removes it
-    #[arg(long)]
+    /// Address for invitations, or a directory user's address, which is written to the directory; "" removes it
+    #[arg(long, visible_alias = "email", value_name = "ADDRESS")]
     mail: Option<String>,
     /// Prompt for a new password. For a directory user, it is set in the directory
     #[arg(long)]
@@ -425,11 +425,11 @@ impl UserChange {
         let change = ChangeUser {
             name: self.name,
             display_name: self.display_name,
-            ends_ms: self.ends.as_deref().map(times::coming_ms).transpose()?,
+            ends_ms: self.ends.as_deref().map(times::deadline_ms).transpose()?,
             groups: given(self.group).map(filled),
             // A new password sets the flag itself.
             must_change_password: self.must_change_password.filter(|_| !sets_password),
-            enrol_by_ms: self.enrol_by.as_deref().map(times::coming_ms).transpose()?,
+            enrol_by_ms: self.enrol_by.as_deref().map(times::deadline_ms).transpose()?,
             manager: self.manager,
             attributes: crate::options::grouped(self.attribute),
             language: self.language,
@@ -509,9 +509,14 @@ fn next_step(user: &User) -> String {
         return String::new();
     }
     let name = quoted(&user.name);
+    // A portal asks for the password.
+    let invitation = match user.has_password {
+        true => format!("link {name}   # the user enrols at a portal"),
+        false => format!("send {name}   # a code to enrol with during a login"),
+    };
     format!(
         "\n\nNext, give the user a second factor:\n  \
-         quorate invitation link {name}   # the user enrols at a portal\n  \
+         quorate invitation {invitation}\n  \
          quorate token create {name}      # or show a QR code here"
     )
 }

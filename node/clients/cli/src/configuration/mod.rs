@@ -35,6 +35,7 @@ impl Export {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?.with_timeout(limits::CONFIGURATION_TIMEOUT);
         let configuration = api.ask(endpoints::EXPORT_CONFIGURATION, &[]).await?;
+        crate::version::warn_if_older(&api).await;
         context.format.show(&configuration, write::document);
         Ok(())
     }

@@ -281,7 +281,7 @@ impl Options<ApplicationSettings> for Settings {
             factors: given(factors.collect()),
             on_request: self.on_request.map(|all| all.into_iter().flat_map(|it| it.0).collect()),
             accept_self_enrolled: self.accept_self_enrolled,
-            passthru_until_ms: self.passthru_until.as_deref().map(times::coming_ms).transpose()?,
+            passthru_until_ms: self.passthru_until.as_deref().map(times::deadline_ms).transpose()?,
             waves: self.wave.map(waves).transpose()?,
             others_wait: self.others_wait,
             rollout_emails: self.rollout_emails,
@@ -318,7 +318,7 @@ fn waves(typed: Vec<String>) -> Done<Vec<Wave>> {
         })?;
         Ok(Wave {
             group: group.to_owned(),
-            until_ms: times::coming_ms(when)?,
+            until_ms: times::deadline_ms(when)?,
         })
     };
     options::filled(typed).into_iter().map(wave).collect()

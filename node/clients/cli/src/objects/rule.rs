@@ -1,14 +1,17 @@
 //! `quorate rule`: rules choose another application for some logins, or reject them.
 
+use std::slice;
+
 use clap::{Args, Subcommand};
 use quorate_api::{Rule, RuleConditions, RuleSettings};
 
 use super::{Change, Extras, Help, Kind, Options, Session, Update, resets};
 use crate::{
+    api::Api,
     exit::Done,
-    names,
+    labels, names,
     options::{filled, pair, replace_list, replace_value},
-    output::{Table, enabled, facts, joined_or},
+    output::{Table, enabled, facts, joined_or, remark},
 };
 
 const DETAILS: &str = "\
@@ -71,6 +74,12 @@ impl Kind for Rule {
             ("then", then(self)),
             ("revision", self.revision.to_string()),
         ])
+    }
+
+    async fn advise(&self, api: &Api, _sent: &RuleSettings, _is_new: bool) {
+        for sentence in labels::unused(api, slice::from_ref(self)).await.unwrap_or_default() {
+            remark(format!("warning: {sentence}; see `quorate client list`"));
+        }
     }
 }
 

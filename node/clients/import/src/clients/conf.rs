@@ -2,23 +2,29 @@
 //!
 //! No other file is read, and no host name is resolved.
 
+use std::collections::BTreeMap;
+
 use quorate_api::{ClientSettings, Confidential};
 use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
-use super::ClientFile;
 use super::conf_syntax::{Settings, Statement, statements};
-use crate::formats::{ImportError, fields, text};
+use super::{ClientFile, address};
+use crate::formats::{ImportError, fields, quote::quoted, text};
 
 const MESSAGE_AUTHENTICATOR: &str = "require_message_authenticator";
+
+const TEMPLATE: &str = "$template";
 
 /// Settings that affect logins, but have no counterpart in a client.
 const NOT_IMPORTED: [&str; 2] = ["virtual_server", "coa_server"];
 
 struct Section {
     line: u64,
-    is_client: bool,
+    kind: String,
     name: String,
+    /// The templates that fill in the settings that it lacks.
+    templates: Vec<String>,
     settings: Settings,
 }
 
@@ -32,28 +38,41 @@ pub(super) fn is_recognised(input: &[u8]) -> bool {
 
 pub(super) fn read(input: &[u8], file: &mut ClientFile) -> Result<(), ImportError> {
     let (mut open, mut variables) = (Vec::<Section>::new(), Settings::new());
+    let mut templates = BTreeMap::new();
     for (line, text) in joined_lines(text::whole(input)?) {
         let all = statements(&text).ok_or_else(|| ImportError::document(line, msg::expected_setting_or_section()))?;
         for statement in all {
             match statement {
                 Statement::Open(kind, name) => open.push(Section {
                     line,
-                    is_client: kind == "client",
+                    kind: kind.to_owned(),
+                    templates: Vec::new(),
                     name: name.to_owned(),
                     settings: Settings::new(),
                 }),
                 Statement::Set(key, value) => {
-                    let value = value.resolve(&variables);
+                    let own = open.last().map(|it| &it.settings);
+                    let value = value.resolve(&|name| own.and_then(|it| it.get(name)).or(variables.get(name)));
                     let settings = open.last_mut().map_or(&mut variables, |it| &mut it.settings);
                     let entry = settings.entry(key.to_owned());
                     entry.and_modify(|it| *it = Err(msg::is_given_twice())).or_insert(value);
                 }
                 Statement::Include => file.note(msg::at_line(line, msg::include_not_followed())),
-                Statement::Close => match open.pop() {
-                    Some(section) if section.is_client => section.add_to(file)?,
-                    Some(_) => {}
-                    None => return Err(ImportError::document(line, msg::braces_do_not_match())),
+                Statement::Template(name) => match open.last_mut() {
+                    Some(section) => section.templates.push(name.to_owned()),
+                    None => return Err(ImportError::document(line, msg::expected_setting_or_section())),
                 },
+                Statement::Close => {
+                    let mut section = open
+                        .pop()
+                        .ok_or_else(|| ImportError::document(line, msg::braces_do_not_match()))?;
+                    section.fill_in(&templates);
+                    if open.last().is_some_and(|outer| outer.kind == "templates") {
+                        templates.insert(section.kind, section.settings);
+                    } else if section.kind == "client" {
+                        section.add_to(file)?;
+                    }
+                }
             }
         }
     }
@@ -78,6 +97,19 @@ fn joined_lines(text: &str) -> impl Iterator<Item = (u64, Zeroizing<String>)> {
 }
 
 impl Section {
+    fn fill_in(&mut self, templates: &BTreeMap<String, Settings>) {
+        for name in &self.templates {
+            let Some(template) = templates.get(name) else {
+                self.settings
+                    .insert(TEMPLATE.to_owned(), Err(msg::template_not_in_file(quoted(name))));
+                continue;
+            };
+            for (key, value) in template {
+                self.settings.entry(key.clone()).or_insert_with(|| value.clone());
+            }
+        }
+    }
+
     fn add_to(&self, file: &mut ClientFile) -> Result<(), ImportError> {
         for key in NOT_IMPORTED.into_iter().filter(|key| self.settings.contains_key(*key)) {
             file.note(msg::setting_not_imported(key));
@@ -85,10 +117,12 @@ impl Section {
         if self.settings.contains_key(MESSAGE_AUTHENTICATOR) && !self.must_sign() {
             file.note(msg::setting_not_imported("require_message_authenticator = no/auto"));
         }
-        file.add(self.line, &self.name, self.client())
+        let client = self.client(file);
+        file.add(self.line, &self.name, client)
     }
 
-    fn client(&self) -> Result<ClientSettings, FieldError> {
+    fn client(&self, file: &mut ClientFile) -> Result<ClientSettings, FieldError> {
+        self.value(TEMPLATE)?;
         if !matches!(self.value("proto")?, None | Some("udp" | "*")) {
             return Err(FieldError::new(
                 "proto",
@@ -101,15 +135,19 @@ impl Section {
         let (address, short) = (self.address()?, self.value("shortname")?);
         // Short names need not be unique, so they only replace a name that is an address.
         let is_address = address == self.name || address.split('/').next() == Some(self.name.as_str());
-        let name = short
-            .filter(|short| is_address && !short.is_empty())
-            .unwrap_or(&self.name);
+        let mut notes = Vec::new();
+        let address = address::network(&address, &mut notes);
+        file.note_all(notes);
+        let name = match short {
+            Some(short) if is_address && !short.is_empty() => file.distinct_name(Some(short), &address),
+            _ => self.name.clone(),
+        };
         Ok(ClientSettings {
-            name: Some(name.to_owned()),
+            note: short.filter(|short| *short != name).map(str::to_owned),
+            name: Some(name),
             networks: Some(vec![address]),
             secret: Some(Confidential::new(secret)),
             require_message_authenticator: self.must_sign().then_some(true),
-            note: short.filter(|short| *short != name).map(str::to_owned),
             ..ClientSettings::default()
         })
     }

@@ -15,6 +15,8 @@ pub(super) enum Statement<'a> {
     Close,
     Set(&'a str, Word<'a>),
     Include,
+    /// `$template name`.
+    Template(&'a str),
 }
 
 /// A value as it is written, without its quotes.
@@ -29,6 +31,9 @@ pub(super) type Resolved = Result<Zeroizing<String>, Message>;
 
 /// Settings by name.
 pub(super) type Settings = BTreeMap<String, Resolved>;
+
+/// Finds a variable: in the current section, or else outside all sections.
+pub(super) type Variables<'a> = &'a dyn Fn(&str) -> Option<&'a Resolved>;
 
 /// The statements of a line; `None` if it is malformed.
 pub(super) fn statements(mut rest: &str) -> Option<Vec<Statement<'_>>> {
@@ -52,6 +57,10 @@ fn statement(text: &str) -> Option<(Statement<'_>, &str)> {
     let (key, rest) = word(text, ends_name)?;
     if matches!(key.text, "$INCLUDE" | "$-INCLUDE") {
         return Some((Statement::Include, ""));
+    }
+    if key.text.eq_ignore_ascii_case("$template") {
+        let (name, rest) = word(rest, is_separator)?;
+        return Some((Statement::Template(name.text), rest));
     }
     if let Some(rest) = rest.strip_prefix('=').or_else(|| rest.strip_prefix(":=")) {
         let (value, rest) = word(rest.trim_start(), is_separator)?;
@@ -86,22 +95,22 @@ fn word(text: &str, ends: fn(char) -> bool) -> Option<(Word<'_>, &str)> {
 }
 
 impl Word<'_> {
-    /// The documentation says that `"\101"` is `A`, but version 3.2 keeps the backslash. So only an escaped quote is
-    /// accepted.
-    pub(super) fn resolve(self, variables: &Settings) -> Resolved {
+    /// The documentation says that `"\101"` is `A`, but version 3.2 keeps the backslash. So between double quotes,
+    /// only an escaped quote is accepted.
+    pub(super) fn resolve(self, variables: Variables<'_>) -> Resolved {
         let Some(quote) = self.quote else {
             return expanded(self.text, variables);
         };
         let text = Zeroizing::new(self.text.replace(&format!("\\{quote}"), &quote.to_string()));
         match quote {
-            _ if text.contains('\\') => Err(msg::has_ambiguous_backslash()),
+            '"' if text.contains('\\') => Err(msg::has_ambiguous_backslash()),
             '"' => expanded(&text, variables),
             _ => Ok(text),
         }
     }
 }
 
-fn expanded(text: &str, variables: &Settings) -> Resolved {
+fn expanded(text: &str, variables: Variables<'_>) -> Resolved {
     if text.contains("$ENV{") {
         return Err(msg::has_unknown_variable());
     }
@@ -109,7 +118,7 @@ fn expanded(text: &str, variables: &Settings) -> Resolved {
     let mut whole = Zeroizing::new(parts.next().unwrap_or_default().to_owned());
     for part in parts {
         let (name, after) = part.split_once('}').ok_or_else(msg::has_unknown_variable)?;
-        let value = variables.get(name).ok_or_else(msg::has_unknown_variable)?;
+        let value = variables(name).ok_or_else(msg::has_unknown_variable)?;
         let value = value.as_ref().map_err(Message::clone)?;
         if whole.len() + value.len() > limits::TEXT_BYTES {
             return Err(msg::is_too_long());

@@ -1,9 +1,11 @@
-//! RADIUS clients from a table, or from FreeRADIUS's `clients.conf`.
+//! RADIUS clients from a table, or from FreeRADIUS's `clients.conf` or database.
 //!
 //! Only the form of the file is checked here. A node checks the settings when it plans the [`ClientBatch`].
 
+mod address;
 mod conf;
 mod conf_syntax;
+mod nas;
 mod table;
 
 use quorate_api::limits::CLIENT_BATCH_MAX;
@@ -40,9 +42,12 @@ impl ClientFile {
     /// The file as a whole cannot be read, or has no clients or too many.
     pub fn read(input: &[u8], charset: Option<Charset>) -> Result<Self, ImportError> {
         let (input, mut file) = (text::decoded(input, charset)?, Self::default());
-        match conf::is_recognised(&input) {
-            true => conf::read(&input, &mut file)?,
-            false => table::read(&input, &mut file)?,
+        if nas::is_recognised(&input) {
+            nas::read(&input, &mut file)?;
+        } else if conf::is_recognised(&input) {
+            conf::read(&input, &mut file)?;
+        } else {
+            table::read(&input, &mut file)?;
         }
         match file.clients.is_empty() && file.unreadable.is_empty() {
             true => Err(ImportError::Unreadable(msg::file_has_no_clients())),
@@ -118,11 +123,31 @@ impl ClientFile {
         Ok(())
     }
 
+    /// A name for a client of FreeRADIUS, whose short name is optional and need not be unique.
+    fn distinct_name(&self, short: Option<&str>, address: &str) -> String {
+        let Some(short) = short.map(str::trim).filter(|it| !it.is_empty()) else {
+            return address.to_owned();
+        };
+        let mut names = self.clients.iter().filter_map(|(_, client)| client.name.as_deref());
+        match names.any(|name| name.eq_ignore_ascii_case(short)) {
+            true => format!("{short}-{address}"),
+            false => short.to_owned(),
+        }
+    }
+
+    fn note_all(&mut self, notes: Vec<Message>) {
+        notes.into_iter().for_each(|note| self.note(note));
+    }
+
     fn note(&mut self, note: Message) {
         if self.notes.len() < limits::NOTES && !self.notes.contains(&note) {
             self.notes.push(note);
         }
     }
+}
+
+fn in_one_line(note: &str) -> String {
+    Vec::from_iter(note.split_whitespace()).join(" ")
 }
 
 impl RowMistake {

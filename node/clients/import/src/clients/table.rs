@@ -1,9 +1,9 @@
 //! CSV of clients: a header, and one client per row.
 
 use quorate_api::{ClientSettings, Confidential, RadiusSettings};
-use quorate_message::{FieldError, msg};
+use quorate_message::{FieldError, Message, msg};
 
-use super::ClientFile;
+use super::{ClientFile, address};
 use crate::formats::{
     ImportError,
     columns::{Column, Header},
@@ -20,7 +20,10 @@ pub(super) fn read(input: &[u8], file: &mut ClientFile) -> Result<(), ImportErro
         match record {
             Ok(record) => {
                 let (line, name) = (record.place.line, header.subject(&record, &[Column::ClientName]));
-                match row(&header, &record).transpose() {
+                let mut notes = Vec::new();
+                let read = row(&header, &record, file, &mut notes);
+                file.note_all(notes);
+                match read.transpose() {
                     Some(client) => file.add(line, &name, client)?,
                     None => file.note(msg::at_line(line, msg::disabled_client_skipped())),
                 }
@@ -38,23 +41,45 @@ fn is_header(record: &Record) -> bool {
             .iter()
             .filter_map(|cell| Some(Column::of_clients(cell)?.0)),
     );
-    columns.contains(&Column::ClientName) && columns.contains(&Column::Address)
+    let is_nas = record.names().iter().any(|name| name == "nasname");
+    is_nas || (columns.contains(&Column::ClientName) && columns.contains(&Column::Address))
 }
 
 /// `None` for a disabled client.
-fn row(header: &Header, record: &Record) -> Result<Option<ClientSettings>, FieldError> {
+fn row(
+    header: &Header,
+    record: &Record,
+    file: &ClientFile,
+    notes: &mut Vec<Message>,
+) -> Result<Option<ClientSettings>, FieldError> {
     header.check_width(record)?;
-    if header.parsed(record, Column::Enabled, fields::boolean)? == Some(false) {
+    if !header.is_enabled(record, notes)? {
         return Ok(None);
     }
-    let text = |column: Column| header.parsed(record, column, cell);
+    let is_nas = header.is_of_nas_table();
+    // That is how databases write a missing value.
+    let is_value = |text: &str| !is_nas || !matches!(text, "NULL" | "\\N");
+    let text = |column: Column| Ok::<_, FieldError>(header.parsed(record, column, cell)?.filter(|it| is_value(it)));
     let required = |column: Column| text(column)?.ok_or_else(|| FieldError::new(column.name(), msg::is_empty(), None));
+    let network = match text(Column::Mask)? {
+        Some(mask) => address::with_mask(&required(Column::Address)?, &mask, notes)?,
+        None if is_nas => address::network(&required(Column::Address)?, notes),
+        None => required(Column::Address)?,
+    };
+    let name = match is_nas {
+        true => file.distinct_name(text(Column::ClientName)?.as_deref(), &network),
+        false => required(Column::ClientName)?,
+    };
+    if text(Column::VirtualServer)?.is_some() {
+        notes.push(msg::setting_not_imported("server"));
+    }
     // The name of a group may contain a comma.
     let groups = |all: String| Vec::from_iter(all.split_terminator([';', '\n']).map(|it| it.trim().to_owned()));
+    let shared = header.verbatim(record, Column::SharedSecret)?.filter(|it| is_value(it));
     Ok(Some(ClientSettings {
-        name: Some(required(Column::ClientName)?),
-        networks: Some(vec![required(Column::Address)?]),
-        secret: header.verbatim(record, Column::SharedSecret)?.map(secret).transpose()?,
+        name: Some(name),
+        networks: Some(vec![network]),
+        secret: shared.map(secret).transpose()?,
         application: text(Column::Application)?,
         radius: text(Column::Preset)?.map(|id| RadiusSettings {
             preset: Some(id.to_lowercase()),
@@ -64,7 +89,7 @@ fn row(header: &Header, record: &Record) -> Result<Option<ClientSettings>, Field
         required_groups: text(Column::RequiredGroups)?.map(groups),
         nas_identifier: text(Column::NasIdentifier)?,
         require_message_authenticator: header.parsed(record, Column::MessageAuthenticator, fields::boolean)?,
-        note: text(Column::Note)?.map(|note| Vec::from_iter(note.split_whitespace()).join(" ")),
+        note: text(Column::Note)?.as_deref().map(super::in_one_line),
         ..ClientSettings::default()
     }))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorate_address::dn::{self, Dn};
-use quorate_message::{FieldError, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::fields;
 use crate::limits;
@@ -11,6 +11,7 @@ use crate::limits;
 /// Bits of userAccountControl: the account is disabled, and it belongs to a machine or to another domain.
 const ACCOUNT_DISABLED: u64 = 0x0002;
 const MACHINE_ACCOUNT: u64 = 0x0800 | 0x1000 | 0x2000;
+const SMART_CARD_REQUIRED: u64 = 0x4_0000;
 
 const PERSON: [&str; 7] = [
     "inetorgperson",
@@ -29,6 +30,15 @@ const NOBODY: [&str; 3] = ["computer", "contact", "foreignsecurityprincipal"];
 pub(crate) struct AccountControl {
     pub(crate) is_disabled: bool,
     pub(crate) is_machine: bool,
+    needs_smart_card: bool,
+}
+
+impl AccountControl {
+    /// The restriction that is lost, if there is one.
+    pub(crate) fn note(&self) -> Option<Message> {
+        self.needs_smart_card
+            .then(|| msg::restriction_not_imported("smartcardlogonrequired"))
+    }
 }
 
 pub(crate) fn account_control(text: &str) -> Result<AccountControl, FieldError> {
@@ -36,6 +46,7 @@ pub(crate) fn account_control(text: &str) -> Result<AccountControl, FieldError> 
     Ok(AccountControl {
         is_disabled: bits & ACCOUNT_DISABLED != 0,
         is_machine: bits & MACHINE_ACCOUNT != 0,
+        needs_smart_card: bits & SMART_CARD_REQUIRED != 0,
     })
 }
 

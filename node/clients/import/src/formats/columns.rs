@@ -6,9 +6,11 @@ use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::{
     csv::{Record, Records},
+    date,
     error::ImportError,
     fields,
     quote::quoted,
+    restrictions,
 };
 use crate::limits;
 
@@ -26,6 +28,8 @@ pub(crate) enum Column {
     Groups,
     MemberOf,
     Enabled,
+    Disabled,
+    Status,
     AccountEnds,
     MfaRequired,
     MailSelfEnrolled,
@@ -48,8 +52,12 @@ pub(crate) enum Column {
     Counter,
     Algorithm,
     SelfEnrolled,
+    /// One of the [`restrictions`], by its name.
+    Restriction(&'static str),
     ClientName,
     Address,
+    Mask,
+    VirtualServer,
     SharedSecret,
     Application,
     Preset,
@@ -60,10 +68,13 @@ pub(crate) enum Column {
     Note,
 }
 
+const DISABLED: &str = "isdisabled accountdisabled inactive deactivated suspended blocked locked nsaccountlock \
+                        deaktiviert gesperrt désactivé deshabilitado disabilitato";
+
 /// The names of each column. The first is used in written files and in reports. The others are in lower case, without
 /// spaces and punctuation; the better ones come first. For people they are in several languages, because spreadsheets
 /// are. `name` itself comes last: in many tables it is the full name.
-const NAMES: [(Column, &str, &str); 33] = [
+const NAMES: [(Column, &str, &str); 35] = [
     (
         Column::Name,
         "name",
@@ -124,7 +135,14 @@ const NAMES: [(Column, &str, &str); 33] = [
         "active isactive accountenabled aktiv aktiviert actif activé activo habilitado attivo abilitato actief ativo \
          aktywny",
     ),
-    (Column::AccountEnds, "account_ends", ""),
+    (Column::Disabled, "disabled", DISABLED),
+    (Column::Status, "status", "accountstatus userstatus tokenstatus"),
+    (
+        Column::AccountEnds,
+        "account_ends",
+        "accountexpirationdate accountexpiration expirationdate expirydate expiration expiry expires expiresat enddate \
+         ends validuntil validto ablaufdatum gültigbis datedexpiration fechadecaducidad scadenza vervaldatum",
+    ),
     (Column::MfaRequired, "mfa_required", ""),
     (Column::MailSelfEnrolled, "mail_self_enrolled", ""),
     (Column::MobileSelfEnrolled, "mobile_self_enrolled", ""),
@@ -170,7 +188,7 @@ const NAMES: [(Column, &str, &str); 33] = [
 ];
 
 /// The same for a table of clients, including the names in FreeRADIUS's table `nas`.
-const CLIENT_NAMES: [(Column, &str, &str); 11] = [
+const CLIENT_NAMES: [(Column, &str, &str); 15] = [
     (
         Column::ClientName,
         "name",
@@ -198,6 +216,14 @@ const CLIENT_NAMES: [(Column, &str, &str); 11] = [
         "notes description comment location beschreibung standort",
     ),
     (Column::Enabled, "enabled", "active"),
+    (Column::Disabled, "disabled", DISABLED),
+    (Column::Status, "status", ""),
+    (
+        Column::Mask,
+        "mask",
+        "subnetmask netmask networkmask prefixlength prefix cidr subnetzmaske netzmaske masque máscara maschera",
+    ),
+    (Column::VirtualServer, "virtual_server", "server"),
 ];
 
 /// Finds the column that a header cell stands for, and the rank of that name.
@@ -206,6 +232,9 @@ type Vocabulary = fn(&[u8]) -> Option<(Column, usize)>;
 impl Column {
     /// The name used in written files and in reports.
     pub(crate) fn name(self) -> &'static str {
+        if let Column::Restriction(name) = self {
+            return name;
+        }
         NAMES
             .iter()
             .chain(&CLIENT_NAMES)
@@ -229,6 +258,7 @@ impl Column {
                     ranks.insert(other.to_owned(), (column, rank));
                 }
             }
+            ranks.extend(restrictions::names().map(|name| (name.to_owned(), (Column::Restriction(name), 0))));
             ranks
         });
         RANKS.get(&plain(&String::from_utf8_lossy(cell))).copied()
@@ -245,7 +275,7 @@ impl Column {
 
     /// Whether it describes a person or a device. Exports have several such names, of which the best is enough.
     fn may_repeat(self) -> bool {
-        self < Column::Password || matches!(self, Column::ClientName | Column::Note)
+        self < Column::Password || matches!(self, Column::ClientName | Column::Note | Column::Mask)
     }
 }
 
@@ -391,6 +421,55 @@ impl Header {
         read: fn(&'static str, &str) -> Result<T, FieldError>,
     ) -> Result<Option<T>, FieldError> {
         fields::optional(column.name(), self.text(record, column)?, read)
+    }
+
+    /// Whether the row is enabled, by every column that can say so. A status that is not understood gets a note.
+    pub(crate) fn is_enabled(&self, record: &Record, notes: &mut Vec<Message>) -> Result<bool, FieldError> {
+        const CLOSED: &str = "deactivated deprovisioned suspended blocked locked lockedout expired terminated deleted \
+                              pendingdeletion revoked lost deaktiviert gesperrt inaktiv";
+        let is_enabled = self.parsed(record, Column::Enabled, fields::boolean)? != Some(false)
+            && self.parsed(record, Column::Disabled, fields::boolean)? != Some(true);
+        let Some(status) = self.text(record, Column::Status)? else {
+            return Ok(is_enabled);
+        };
+        if CLOSED.split_whitespace().any(|word| word == plain(status)) {
+            return Ok(false);
+        }
+        // A number could mean either.
+        match fields::boolean("status", status) {
+            Ok(is_open) if status.parse::<u8>().is_err() => Ok(is_enabled && is_open),
+            _ => {
+                notes.push(msg::status_not_understood(quoted(status)));
+                Ok(is_enabled)
+            }
+        }
+    }
+
+    /// When the row's account or token ends, in seconds since 1970. Adds a note for each restriction that is lost.
+    pub(crate) fn end_s(&self, record: &Record, notes: &mut Vec<Message>) -> Result<Option<i64>, FieldError> {
+        let value_of = |name| {
+            let value = record.fields.get(self.index(Column::Restriction(name))?)?.trim_ascii();
+            (!value.is_empty()).then_some(value)
+        };
+        notes.extend(restrictions::not_kept(&value_of));
+        let of_directory_s = restrictions::end_s(&value_of)?;
+        // `Get-ADUser` repeats accountExpires as a date, in the format and the zone of its computer.
+        if value_of("accountexpires").is_some() && self.rank(Column::AccountEnds) == Some(1) {
+            return Ok(of_directory_s);
+        }
+        let written = self.text(record, Column::AccountEnds)?;
+        let written = written.filter(|text| !text.eq_ignore_ascii_case("never"));
+        let written_s = fields::optional(Column::AccountEnds.name(), written, date::read)?;
+        Ok(restrictions::earliest(of_directory_s, written_s))
+    }
+
+    fn rank(&self, column: Column) -> Option<usize> {
+        Some(self.cells.iter().find(|cell| cell.column == column)?.rank)
+    }
+
+    /// Whether this is FreeRADIUS's table `nas`.
+    pub(crate) fn is_of_nas_table(&self) -> bool {
+        self.rank(Column::Address) == Column::of_clients(b"nasname").map(|(_, rank)| rank)
     }
 
     /// The text of a field, untrimmed; `None` if it is empty.

@@ -7,7 +7,7 @@ use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
 use crate::formats::{
-    date, encoding,
+    encoding,
     intake::RowRefusal,
     model::{Algorithm, TokenKind, UserName},
     quote::{about_short, quoted},
@@ -185,11 +185,6 @@ pub(crate) fn optional<T, U>(
     read: impl FnOnce(&'static str, T) -> Result<U, FieldError>,
 ) -> Result<Option<U>, FieldError> {
     value.map(|value| read(field, value)).transpose()
-}
-
-/// A date and time, in seconds since 1970.
-pub(crate) fn time(field: &'static str, text: &str) -> Result<i64, FieldError> {
-    date::parse(text).ok_or_else(|| FieldError::new(field, msg::is_not_a_date(quoted(text)), None))
 }
 
 /// The public ID of a YubiKey, from modhex.

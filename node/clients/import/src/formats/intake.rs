@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{FieldError, Message, msg};
+use quorate_message::{FieldError, Message, msg, utc};
 
 use crate::formats::{
     error::ImportError,
@@ -171,6 +171,7 @@ impl<'o> Intake<'o> {
         let Content { user, token, mut notes } = taken;
         if let Some(user) = user {
             notes.extend(password_note(&user));
+            notes.extend(self.end_note(user.ends_s));
             self.push_user(user, place.row);
         }
         if let Some(token) = token {
@@ -225,6 +226,16 @@ impl<'o> Intake<'o> {
     /// Whether a token with this serial was read before.
     pub(crate) fn has_serial(&self, serial: &str) -> bool {
         self.serials.contains_key(serial)
+    }
+
+    /// Says how an end date was understood.
+    pub(crate) fn end_note(&self, ends_s: Option<i64>) -> Option<Message> {
+        let (ends_s, now_s) = (ends_s?, self.options.now_s);
+        let time = utc(ends_s.max(0).cast_unsigned().saturating_mul(1_000));
+        match now_s.is_some_and(|now_s| ends_s <= now_s) {
+            true => Some(msg::account_has_ended(time)),
+            false => Some(msg::account_will_end(time)),
+        }
     }
 
     fn validity_note(&self, token: &ImportedToken) -> Option<Message> {

@@ -209,6 +209,8 @@ pub struct ImportedToken {
     pub enabled: bool,
     /// Whether its user enrolled it with a single factor. Only Quorate's own exports say so.
     pub self_enrolled: bool,
+    /// The hash of the PIN that was typed in front of its codes. It can be that of an empty PIN.
+    pub pin_hash: Option<Zeroizing<String>>,
 }
 
 impl ImportedToken {
@@ -229,6 +231,7 @@ impl ImportedToken {
             valid_until_s: None,
             enabled: true,
             self_enrolled: false,
+            pin_hash: None,
         }
     }
 }

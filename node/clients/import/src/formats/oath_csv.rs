@@ -85,7 +85,10 @@ fn named(header: &Header, record: &Record, intake: &Intake) -> Result<Content, R
     if header.text(record, Column::Name)?.is_some() {
         token.owner = Some(users_csv::name(header, record)?);
     }
-    Ok(Content::token(token, note))
+    let mut notes = Vec::from_iter(note);
+    token.enabled = header.is_enabled(record, &mut notes)?;
+    token.valid_until_s = header.end_s(record, &mut notes)?;
+    Ok(Content::token(token, notes))
 }
 
 /// A row in the order of OATH, with the owner and the manufacturer from beside it.

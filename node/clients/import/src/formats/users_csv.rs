@@ -66,21 +66,25 @@ pub(crate) fn is_header(record: &Record) -> bool {
 
 fn row(header: &Header, record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     header.check_width(record)?;
-    let is_enabled = is_enabled(header, record)?;
+    let mut notes = Vec::new();
+    let is_enabled = is_enabled(header, record, &mut notes)?;
     let name = name(header, record)?;
-    let (token, notes) = match token(header, record, intake) {
+    let token = match token(header, record, intake) {
         Ok(Some((mut token, note))) => {
             token.owner = Some(name.clone());
-            (Some(token), note.into_iter().collect())
+            notes.extend(note);
+            Some(token)
         }
-        Ok(None) => (None, Vec::new()),
+        Ok(None) => None,
         // The user comes all the same.
         Err(RowRefusal::Skipped(reason)) if intake.line_of(&name).is_none() => {
-            (None, vec![msg::token_not_imported(reason)])
+            notes.push(msg::token_not_imported(reason));
+            None
         }
         Err(refusal) => return Err(refusal),
     };
-    let user = user(header, record, name, is_enabled)?;
+    let mut user = user(header, record, name, is_enabled)?;
+    user.ends_s = header.end_s(record, &mut notes)?;
     // A later row of a known user adds only a token.
     let again =
         token.is_some() && intake.line_of(&user.name).is_some() && user == ImportedUser::named(user.name.clone());
@@ -105,7 +109,7 @@ pub(crate) fn name(header: &Header, record: &Record) -> Result<UserName, FieldEr
 }
 
 /// Whether the account is enabled. Refuses what is no person's account at all.
-fn is_enabled(header: &Header, record: &Record) -> Result<bool, RowRefusal> {
+fn is_enabled(header: &Header, record: &Record, notes: &mut Vec<Message>) -> Result<bool, RowRefusal> {
     if let Some(classes) = header.text(record, Column::ObjectClass)? {
         let is_person =
             active_directory::is_person(classes.split([';', '|', ',']).map(|class| class.trim().as_bytes()));
@@ -113,13 +117,14 @@ fn is_enabled(header: &Header, record: &Record) -> Result<bool, RowRefusal> {
             return Err(RowRefusal::Skipped(msg::row_is_not_a_user()));
         }
     }
-    let mut is_enabled = header.parsed(record, Column::Enabled, fields::boolean)?.unwrap_or(true);
+    let mut is_enabled = header.is_enabled(record, notes)?;
     if let Some(text) = header.text(record, Column::AccountControl)? {
         let account = active_directory::account_control(text)?;
         if account.is_machine {
             return Err(RowRefusal::Skipped(msg::row_is_machine()));
         }
         is_enabled &= !account.is_disabled;
+        notes.extend(account.note());
     }
     Ok(is_enabled)
 }
@@ -129,7 +134,6 @@ fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Resu
     let description = |column: Column| fields::description(column.name(), text(column)?.as_deref());
     let mut user = ImportedUser::named(name);
     user.enabled = enabled;
-    user.ends_s = header.parsed(record, Column::AccountEnds, fields::time)?;
     let is_set = |column| {
         header
             .parsed(record, column, fields::boolean)

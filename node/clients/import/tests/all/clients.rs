@@ -115,7 +115,12 @@ fn a_secret_is_read_as_freeradius_reads_it_or_not_at_all() {
     ] {
         assert_eq!(clients(file(same))[0]["secret"], same);
     }
-    for (written, meant) in [("'a\\'b'", "a'b"), ("'${foo}'", "${foo}"), ("\"${foo}x\"", "VARx")] {
+    for (written, meant) in [
+        ("'a\\'b'", "a'b"),
+        ("'a$b\\s'", "a$b\\s"),
+        ("'${foo}'", "${foo}"),
+        ("\"${foo}x\"", "VARx"),
+    ] {
         assert_eq!(clients(file(written))[0]["secret"], meant);
     }
     for unknown in ["\"a\\101\"", "${bar}", "$ENV{SECRET}", "a\nsecret = b"] {
@@ -127,4 +132,52 @@ fn a_secret_is_read_as_freeradius_reads_it_or_not_at_all() {
             "{malformed}"
         );
     }
+}
+
+fn names_and_networks(file: &str) -> Vec<String> {
+    let line = |it: &Value| format!("{} {}", it["name"], it["networks"][0]).replace('"', "");
+    clients(file).as_array().into_iter().flatten().map(line).collect()
+}
+
+#[test]
+fn a_mask_makes_a_network_only_of_its_first_address() {
+    let file = "Name,IP Address,Subnet Mask\naps,198.51.100.0,255.255.255.0\nsw,203.0.113.7,24\nv6,2001:db8::,/64\n";
+    assert_eq!(
+        names_and_networks(file),
+        ["aps 198.51.100.0/24", "sw 203.0.113.7", "v6 2001:db8::/64"]
+    );
+    assert_eq!(read(file).notes, [msg::mask_of_host_ignored()]);
+    let wrong = read("name,ip,mask\na,10.0.0.0,255.0.255.0\nb,10.0.0.0/8,16\nc,10.0.0.0,33\n");
+    assert_eq!(mistakes(&wrong, &[]), "2 a mask; 3 b mask; 4 c mask");
+}
+
+#[test]
+fn clients_of_freeradius_get_distinct_names_and_its_meaning_of_an_address() {
+    let expected = [
+        "floor 198.51.100.1",
+        "floor-203.0.113.0/24 203.0.113.0/24",
+        "192.0.2.1 192.0.2.1",
+    ];
+    for file in [
+        "client 198.51.100.1 { secret = s, shortname = floor }\n\
+         client 203.0.113.1/24 { secret = s, shortname = floor }\n\
+         client 192.0.2.1 { secret = s }",
+        "id,nasname,shortname,secret,description\n1,198.51.100.1,floor,s,NULL\n2,203.0.113.1/24,floor,s,\n3,192.0.2.1,NULL,s,\n",
+        "INSERT INTO `nas` (nasname, shortname, secret) VALUES ('198.51.100.1','floor','s'),\
+         ('203.0.113.1/24','floor','s'),('192.0.2.1',NULL,'s');",
+    ] {
+        assert_eq!(names_and_networks(file), expected, "{file}");
+    }
+}
+
+/// The expected values are those that FreeRADIUS 3.2.1 prints with `-CXx`.
+#[test]
+fn a_section_takes_what_it_lacks_from_its_template_and_prefers_its_own_variables() {
+    let clients_alone = "client a {\n$template switch\nipaddr = ::1\n}\n\
+                         client b {\nfoo = inner\nsecret = ${foo}\n$template switch\nipaddr = ::2\n}\n";
+    let all = clients(format!(
+        "foo = outer\ntemplates {{\nswitch {{\nsecret = ${{foo}}\n}}\n}}\n{clients_alone}"
+    ));
+    assert_eq!([&all[0]["secret"], &all[1]["secret"]], ["outer", "inner"]);
+    assert_eq!(mistakes(&read(clients_alone), &[]), "1 a $template; 5 b $template");
 }

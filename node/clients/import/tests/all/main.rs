@@ -11,6 +11,7 @@ mod large;
 mod members;
 mod mutations;
 mod programs;
+mod restrictions;
 mod round_trip;
 mod short_keys;
 mod shown;

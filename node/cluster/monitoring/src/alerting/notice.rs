@@ -5,7 +5,7 @@ use quorate_app::jobs::Job;
 use quorate_app::nodes::JobReport;
 use quorate_app::{ArchiveStatus, AuditGrowth, RiskClass};
 use quorate_app::{Blocked, ClusterStatus, Member, MemberKind};
-use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry};
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry};
 use quorate_core::{State, Verdict, risk::RiskLevel};
 use quorate_message::msg;
 use quorate_raft::RaftStatus;
@@ -143,12 +143,15 @@ pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
             let user = change.name.to_string();
             return vec![Fact::Disowned { user }];
         }
-        _ => return Vec::new(),
+        _ => {
+            let user = state.locked_by(record).map(|user| user.name.to_string());
+            return Vec::from_iter(user.map(|user| Fact::Locked { user }));
+        }
     };
     let mut facts = vec![Fact::Login {
         accepted: login.verdict == Verdict::Accept,
     }];
-    if locks(state, record, login) {
+    if state.locked_by(record).is_some() {
         let user = quorate_app::received_text(&login.facts.user_name).into_owned();
         facts.push(Fact::Locked { user });
     }
@@ -160,20 +163,6 @@ pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
         }));
     }
     facts
-}
-
-/// Whether this wrong code locked its user: if so, the lock ends exactly one lock time of the policy after the record.
-fn locks(state: &State, record: &AuditRecord, login: &LoginEntry) -> bool {
-    let wrong = matches!(login.verdict, Verdict::Reject(reason) if reason.is_wrong_code());
-    let user = login.user.and_then(|user| state.user(user));
-    let mut ends = user.iter().flat_map(|user| {
-        [
-            user.locked_until_ms,
-            user.passwordless_lock_at(record.at_ms),
-            user.machine_lock_at(record.at_ms),
-        ]
-    });
-    wrong && ends.any(|until_ms| until_ms == Some(record.at_ms.saturating_add(state.policy().lock_ms)))
 }
 
 #[cfg(test)]

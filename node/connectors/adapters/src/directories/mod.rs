@@ -566,6 +566,7 @@ fn listed_group(group: quorate_directory::Group) -> ListedGroup {
         name: group.cn,
         dn: group.dn,
         unique_id: group.unique_id,
+        second_id: group.second_id,
         only_restricts: group.only_restricts,
     }
 }

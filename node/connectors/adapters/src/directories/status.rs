@@ -31,7 +31,9 @@ pub(super) fn described(status: &Status) -> DirectoryStatus {
         slow,
         missing_permission: status.missing_permission.clone(),
         warnings: expiring.map(|(name, expiry)| expiry.message(&name)).collect(),
-        certificates: certificates.map(|(name, expiry)| (name, expiry.at_ms())).collect(),
+        certificates: certificates
+            .map(|(name, expiry)| (name, (expiry.at_ms(), expiry.overdue_ms())))
+            .collect(),
     }
 }
 

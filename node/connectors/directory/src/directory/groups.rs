@@ -149,14 +149,15 @@ pub(super) fn dn_attribute(kind: Kind) -> &'static str {
 pub(super) fn of_entry(entry: &Entry) -> Group {
     let cn = entry.text("cn").map(str::to_owned);
     let cn = cn.or_else(|| Some(Dn::parse_lossy(&entry.dn).first_value()?.trim().to_owned()));
-    let unique_id = ATTRIBUTES[1..].iter().find_map(|name| {
+    let mut unique_ids = ATTRIBUTES[1..].iter().filter_map(|name| {
         let value = entry
             .bytes(name)
             .filter(|it| (1..=UNIQUE_ID_BYTES_MAX).contains(&it.len()))?;
         Some(filter::equals(name, value))
     });
     Group {
-        unique_id: unique_id.unwrap_or_default(),
+        unique_id: unique_ids.next().unwrap_or_default(),
+        second_id: unique_ids.next(),
         cn: cn.unwrap_or_else(|| entry.dn.clone()),
         dn: entry.dn.clone(),
         only_restricts: false,

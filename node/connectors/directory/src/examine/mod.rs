@@ -423,7 +423,7 @@ impl Walk<'_> {
 
 /// What the test says about a controller's certificate.
 fn certificate(leaf: &Leaf, host: &str) -> (Outcome, Message) {
-    let expiry = CertificateExpiry(leaf.expires_s);
+    let expiry = CertificateExpiry::of(leaf);
     let outcome = if expiry.is_near() {
         Outcome::Warning
     } else {

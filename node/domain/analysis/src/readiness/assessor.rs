@@ -52,6 +52,9 @@ pub(crate) enum Checks {
     /// Only those that release 0.4 checked: what the plan refuses, a disabled client or application, and a missing
     /// password, token or approver. This must not grow, or scripts that work today would be refused.
     Refusing,
+    /// The same, and whether a passkey is for the client's host. For the state before a change, where a further check
+    /// can only lead to fewer refusals.
+    RefusingBefore,
 }
 
 impl<'a> Assessor<'a> {
@@ -214,7 +217,9 @@ impl<'a> Assessor<'a> {
     ) -> Credentials<'b> {
         let tokens = match checks {
             Checks::All => method::ready(self.state.tokens_of(user.id), self.now_ms),
-            Checks::Refusing => method::usable(self.state.tokens_of(user.id), self.now_ms).into_vec(),
+            Checks::Refusing | Checks::RefusingBefore => {
+                method::usable(self.state.tokens_of(user.id), self.now_ms).into_vec()
+            }
         };
         self.credentials(client, plan, user, tokens, checks)
     }
@@ -228,17 +233,20 @@ impl<'a> Assessor<'a> {
         checks: Checks,
     ) -> Credentials<'b> {
         let state = self.state;
+        let is_for_host = |token: &Token| token.kind != TokenKind::Passkey || state.is_passkey_for(token, client);
         let works = |token: &Token| {
             factors::can_ask(state, client, plan, user, token)
                 && self.is_delivered(user, token)
-                && (token.kind != TokenKind::Passkey || state.is_passkey_for(token, client))
+                && is_for_host(token)
                 && self
                     .isolation(client)
                     .is_none_or(|it| it.level.accepts(token.kind.code_kind()))
         };
-        let (tokens, unusable) = tokens
-            .into_iter()
-            .partition(|token| checks == Checks::Refusing || works(token));
+        let (tokens, unusable) = tokens.into_iter().partition(|token| match checks {
+            Checks::All => works(token),
+            Checks::Refusing => true,
+            Checks::RefusingBefore => is_for_host(token),
+        });
         let has_password = factors::has_password(state, user) && self.can_check_password(user);
         Credentials {
             state,

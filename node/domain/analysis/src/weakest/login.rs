@@ -129,7 +129,7 @@ impl<'a> Login<'a> {
     /// The setting that makes this login as weak as it is; none if it takes a token and something else.
     pub fn fix(&self, plan: &Plan, question: &LoginContext<'_>, gains: &Gains) -> Option<Fix> {
         let (application, has_no_code) = (plan.application().id, !plan.asks_for_code());
-        if plan.enrols() && plan.kind() == ClientKind::SecondFactor {
+        if plan.enrols() && question.client.names_user() {
             return Some(Fix::FirstFactor(question.client.id));
         }
         let is_too_weak = |token: &&Token| {

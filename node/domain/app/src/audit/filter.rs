@@ -182,8 +182,9 @@ pub(super) fn subjects_of(entry: &Entry) -> (NodeId, Option<ClientId>, Option<Us
         Entry::Login(login) => (login.facts.node, Some(login.client), login.user),
         Entry::Relayed(relayed) => (relayed.node, Some(relayed.client), relayed.user),
         Entry::RejectsSummarized(rejects) => (rejects.node, Some(rejects.client), None),
-        Entry::Changed(change) => match change.object {
-            Object::Client(client) => (change.node, Some(client), None),
+        Entry::Changed(change) => match (change.object, change.actor) {
+            (Object::Client(client), _) => (change.node, Some(client), None),
+            (_, quorate_core::Actor::Nas { client, .. }) => (change.node, Some(client), user_changed(change)),
             _ => (change.node, None, user_changed(change)),
         },
         Entry::CodeQueued(send) => (send.node, send.client, Some(send.user)),

@@ -6,8 +6,7 @@ use std::sync::atomic::Ordering;
 
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
 use quorate_core::{
-    Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId, TokenKind, UserId,
-    Verdict,
+    Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId, UserId, Verdict,
 };
 use quorate_credentials::in_normal_form;
 use quorate_queue::Precedence;
@@ -247,6 +246,7 @@ impl Authenticator {
     /// that a limit is reached, nothing is proposed: refused requests must not flood the log.
     async fn send_code(&self, state: &State, login: &Login, mut send: SendCode) -> Performed {
         send.check_gateways(state);
+        send.check_phones(state);
         // A phone is only asked by a node that will be able to evaluate the login.
         if send.is_question() {
             self.require_clock()?;
@@ -270,8 +270,8 @@ impl Authenticator {
             return Ok(send.answer(&Outcome::Refused(Refusal::SendLimit)));
         }
         let Proposed { index, outcome } = self.deps.propose(&command, login.deadline).await?;
-        if send.token().kind == TokenKind::Push && outcome == own {
-            self.courier.wake(send.token());
+        if outcome == own {
+            send.phones().for_each(|phone| self.courier.wake(phone));
         }
         if let Some(draft) = draft {
             self.courier.send_if_confirmed(draft, &command, &outcome);

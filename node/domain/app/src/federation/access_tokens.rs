@@ -14,7 +14,7 @@ use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters, beare
 use quorate_seal::{Aad, Field};
 use serde_json::{Value, json};
 
-use super::assurance::Assurance;
+use super::assurance::{Assurance, acr};
 use super::token::RefreshToken;
 use super::{Exchange, IdentityProvider, Rejection, require_cluster};
 use crate::ports::aad;
@@ -32,6 +32,9 @@ struct AccessToken {
     /// In seconds since 1970.
     #[n(3)]
     validity_s: Range<u64>,
+    /// An API that has asked for a strength expects its own name for it (RFC 9470, section 5).
+    #[n(4)]
+    acr: Option<String>,
 }
 
 impl IdentityProvider {
@@ -41,6 +44,7 @@ impl IdentityProvider {
         grant: &Grant,
         scopes: Scopes,
         validity_s: Range<u64>,
+        acr: &str,
     ) -> Result<String, Rejection> {
         admission.spend(grant.client, Some(grant.user))?;
         let token = AccessToken {
@@ -48,6 +52,7 @@ impl IdentityProvider {
             grant: grant.id,
             scopes,
             validity_s,
+            acr: Some(acr.to_owned()),
         };
         Ok(self.deps.seal_text(ACCESS_TOKEN, &token))
     }
@@ -171,12 +176,13 @@ impl IdentityProvider {
         let current =
             RefreshToken::find(state, asking.id, text).filter(|(token, grant)| token.digest() == grant.refresh.current);
         let ((token, grant), token_type) = match current {
-            Some((_, grant)) => {
+            Some((refresh, grant)) => {
                 let token = AccessToken {
                     user: grant.user,
                     grant: grant.id,
                     scopes: grant.scopes,
                     validity_s: grant.issued_ms / 1_000..state.grant_ends_ms(grant) / 1_000,
+                    acr: refresh.acr.clone(),
                 };
                 ((token, grant), "refresh_token")
             }
@@ -204,7 +210,7 @@ impl IdentityProvider {
             "iat": token.validity_s.start,
             "exp": token.validity_s.end,
             "auth_time": assurance.authenticated_ms / 1_000,
-            "acr": assurance.strength.acr(),
+            "acr": acr(assurance.strength, token.acr.as_deref()),
             "amr": self.amr(&assurance.proof, assurance.strength, None),
         });
         claims.extend(facts.as_object()?.clone());

@@ -60,6 +60,14 @@ pub(super) fn first_met(strength: Strength, requested: &[String]) -> Option<&str
     requested.iter().map(String::as_str).find(is_met)
 }
 
+/// The requested name if the strength meets it, and otherwise the strength's own.
+pub(super) fn acr(strength: Strength, requested: Option<&str>) -> &str {
+    match requested {
+        Some(name) if strength_named(name).is_some_and(|asked| asked <= strength) => name,
+        _ => strength.acr(),
+    }
+}
+
 /// The methods, as RFC 8176 names them, without those that a vendor would overrate. Salesforce takes `pin` and `swk`
 /// for phishing-resistant. Clients read `fido` that way too, so it needs a passkey that counts fully in `strength`.
 pub(super) fn amr(proof: &Proof, strength: Strength, rating: Option<MfaRating>, level: Level) -> Vec<&'static str> {

@@ -79,6 +79,16 @@ impl IdentityProvider {
             return Err(Rejection::new(Problem::UnknownUser, why));
         }
         exchange.user = Some(user);
+        // A guest may have signed in with an emailed passcode, and a mailbox alone must not lead to a token.
+        let has_no_token = state
+            .user(user)
+            .is_some_and(|it| quorate_core::plan::needs_first_token(&state, it));
+        if is_guest && has_no_token && client.enrols_first_factor() {
+            return Err(Rejection::new(
+                Problem::WeakLogin,
+                "a guest cannot enrol a first token here",
+            ));
+        }
         let known =
             |all: &Vec<String>| Vec::from_iter(METHODS.map(str::to_owned).into_iter().filter(|it| all.contains(it)));
         // Entra ID lists the kinds of factor that it accepts, as in `possessionorinherence`.
@@ -97,7 +107,11 @@ impl IdentityProvider {
         Ok(SignInRequest {
             not_before_ms: u64::MAX,
             user: exchange.user,
-            expires_ms: issued_ms + limits::ENTRA_HINT_MS,
+            // The new token is kept even if Entra ID has given up by then.
+            expires_ms: match client.enrols_first_factor() {
+                true => issued_ms + limits::ENTRA_HINT_MS + limits::SECOND_FACTOR_MS,
+                false => issued_ms + limits::ENTRA_HINT_MS,
+            },
             ..SignInRequest::new(exchange, client, Reply::Entra(to, request))
         })
     }

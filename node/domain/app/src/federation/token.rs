@@ -16,7 +16,7 @@ use quorate_seal::constant_time_eq;
 use serde_json::{Value, json};
 use zeroize::{Zeroize, Zeroizing};
 
-use super::assurance::{Assurance, first_met};
+use super::assurance::{Assurance, acr};
 use super::authorize::{Code, bound};
 use super::client_auth::digest;
 use super::{Exchange, IdentityProvider, Rejection, code_aad, limits, require_cluster};
@@ -36,6 +36,10 @@ pub(super) struct RefreshToken {
     family: Fingerprint,
     #[n(3)]
     secret: Fingerprint,
+    /// The name under which the client requested its strength. Its holder can change it, so it counts only while the
+    /// login meets it.
+    #[n(4)]
+    pub(super) acr: Option<String>,
 }
 
 /// A request that is ready to be committed.
@@ -45,7 +49,6 @@ struct Issue {
     scopes: Scopes,
     refresh: RefreshToken,
     nonce: Option<String>,
-    acr: Option<String>,
 }
 
 impl IdentityProvider {
@@ -176,6 +179,7 @@ impl IdentityProvider {
             grant: code.id,
             family,
             secret,
+            acr: code.acr,
         };
         let chain = RefreshChain {
             family: refresh.family_digest(),
@@ -198,7 +202,6 @@ impl IdentityProvider {
             scopes: code.scopes,
             refresh,
             nonce: code.nonce,
-            acr: code.acr,
         })
     }
 
@@ -227,6 +230,7 @@ impl IdentityProvider {
         let salt = grant.refresh.salt.0;
         let successor = RefreshToken {
             secret: digest("successor", [salt, token.secret.0].as_flattened()),
+            acr: token.acr.clone(),
             ..token
         };
         // Once the successor has been used, the response cannot have been lost.
@@ -243,7 +247,6 @@ impl IdentityProvider {
             scopes: grant.scopes.iter().filter(is_requested).collect(),
             refresh: successor,
             nonce: None,
-            acr: None,
         })
     }
 
@@ -295,7 +298,8 @@ impl IdentityProvider {
             proof,
             strength,
         } = Assurance::of(&grant.proof, &admission, state.level(), now_ms);
-        let access_token = self.access_token(admission, grant, issue.scopes, now_s..expires_s)?;
+        let acr = acr(strength, refresh.acr.as_deref());
+        let access_token = self.access_token(admission, grant, issue.scopes, now_s..expires_s, acr)?;
         let mut response = json!({
             "token_type": "Bearer",
             "access_token": access_token,
@@ -305,7 +309,6 @@ impl IdentityProvider {
         });
         let Some(key) = key else { return Ok(response) };
         let mut claims = self.claims(client, user, &proof, strength, issue.scopes)?;
-        let acr = first_met(strength, issue.acr.as_slice()).unwrap_or(strength.acr());
         let own = [
             ("iss", json!(portal.url)),
             ("aud", client.client_id().into()),

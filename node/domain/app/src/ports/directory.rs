@@ -378,6 +378,27 @@ pub struct ListedGroup {
     /// See [`quorate_core::GroupKeys::restricting_id`].
     #[n(3)]
     pub only_restricts: bool,
+    /// Another unique ID of the same entry, which may have been its only one.
+    #[n(4)]
+    pub second_id: Option<String>,
+}
+
+impl ListedGroup {
+    /// The ID by which the configuration knows the entry. One that still has its stored ID is the same entry.
+    #[must_use]
+    pub fn id_in(&self, state: &quorate_core::State) -> &str {
+        let is_bound = |id: &str| {
+            let mut entries = state
+                .name_uses()
+                .flat_map(|(.., name)| name.bindings())
+                .flat_map(|it| &it.entries);
+            entries.any(|entry| *entry.unique_id == *id)
+        };
+        match &self.second_id {
+            Some(second) if is_bound(second) && !is_bound(&self.unique_id) => second,
+            _ => &self.unique_id,
+        }
+    }
 }
 
 /// Why a directory did not accept a login.
@@ -475,8 +496,9 @@ pub struct DirectoryStatus {
     pub referred: Vec<(String, bool, Message)>,
     /// The servers of every kind that work but are slow, with the time of an operation in ms.
     pub slow: Vec<(String, u64)>,
-    /// The controllers whose TLS certificate this node has seen, with its expiry in ms since 1970.
-    pub certificates: Vec<(String, u64)>,
+    /// The controllers whose TLS certificate this node has seen, with its expiry and, if it is short-lived, the time at
+    /// which its renewal is overdue. Both are in ms since 1970.
+    pub certificates: Vec<(String, (u64, Option<u64>))>,
     /// A warning for each of those certificates that expires soon.
     pub warnings: Vec<Message>,
     /// The permission that the service account lacks to read the state of accounts.

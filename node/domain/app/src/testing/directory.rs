@@ -52,6 +52,7 @@ pub(crate) fn groups(names: &[&str]) -> Vec<ListedGroup> {
         dn: format!("cn={name},dc=example"),
         unique_id: String::new(),
         only_restricts: false,
+        second_id: None,
     };
     names.iter().map(group).collect()
 }

@@ -218,7 +218,7 @@ fn groups(state: &State, directory: &Directory, person: &Person) -> (Box<[Group]
     let listed = person.groups.iter();
     let all: BTreeSet<Group> = listed
         .map(|it| {
-            let group = listed_group(state.level(), &it.name, &it.dn, &it.unique_id);
+            let group = listed_group(state.level(), &it.name, &it.dn, it.id_in(state));
             if it.only_restricts { group.restricting() } else { group }
         })
         .collect();

@@ -18,7 +18,7 @@ use crate::{
         reading::{Part, Readings, readings},
         renewal,
         sending::{self, Sent},
-        untyped, welcome,
+        static_challenge, untyped, welcome,
     },
     plan::{PerFactor, Refused},
     stored::{
@@ -39,6 +39,8 @@ pub(super) struct Machine {
     is_put_together: bool,
     /// Whether the password was right in some reading, but its source has to wait.
     has_delayed_password: bool,
+    /// Set for the fields of a static challenge: how many of their readings are not tried for this user.
+    left_out: Option<usize>,
 }
 
 impl Machine {
@@ -59,10 +61,14 @@ impl Machine {
                 None => attempt.succeed(&[]),
             };
         }
-        if early::is_early(&attempt) {
+        let mut fields = static_challenge::Fields::of(&attempt);
+        if fields.is_none() && early::is_early(&attempt) {
             return early::keep(&attempt);
         }
         let due = attempt.due();
+        if fields.take_if(|it| it.is_empty_for(&due)).is_some() {
+            attempt.request.credential = crate::login::Credential::Typed(Default::default());
+        }
         let is_untyped = attempt.conversation.is_none() && attempt.typed().is_empty() && !attempt.is_hidden;
         // What was proven beforehand stands for the password, so the login begins with what would follow that.
         if is_untyped && attempt.plan.kind().follows_first_factor() && (attempt.plan.enrols() || !due.is_empty()) {
@@ -75,13 +81,19 @@ impl Machine {
             };
         }
         let kept = attempt.take_kept();
-        let readings: Readings = match attempt.take_name_code() {
-            Some(code) => match network::read_name_code(&mut attempt, code, &due) {
+        let mut left_out = None;
+        let readings: Readings = match (fields, attempt.take_name_code()) {
+            (Some(fields), _) => {
+                let (readings, count) = fields.read(&mut attempt, &due);
+                left_out = Some(count);
+                readings
+            }
+            (None, Some(code)) => match network::read_name_code(&mut attempt, code, &due) {
                 Some(reading) => smallvec![reading],
                 None => return attempt.fail(Failure::MalformedCode),
             },
-            None if kept.is_empty() => readings(&attempt, &due),
-            None => smallvec![early::append_kept(&mut attempt, &kept, &due)],
+            (None, None) if kept.is_empty() => readings(&attempt, &due),
+            (None, None) => smallvec![early::append_kept(&mut attempt, &kept, &due)],
         };
         Machine {
             attempt,
@@ -90,6 +102,7 @@ impl Machine {
             proofs: SmallVec::new(),
             is_put_together: !kept.is_empty(),
             has_delayed_password: false,
+            left_out,
         }
         .next()
     }
@@ -142,11 +155,15 @@ impl Machine {
 
     /// Has a code sent, because the input requests one in place of the code.
     pub fn send(self, factor: Factor, token: Arc<Token>) -> Step {
+        let is_keyword = sending::keyword(factor, self.typed()).is_some();
         let Machine { attempt, proofs, .. } = self;
         match attempt.barred_after(&proofs) {
             Some(failure) => attempt.fail(failure),
             None if attempt.renews_first(&proofs) => renewal::begin(attempt, &proofs, Some(factor)),
-            None => Step::SendCode(SendCode::new(attempt, proofs.into_vec(), factor, token, true)),
+            None => {
+                let send = SendCode::new(attempt, proofs.into_vec(), factor, token, true);
+                Step::SendCode(if is_keyword { send.with_all_phones() } else { send })
+            }
         }
     }
 
@@ -160,7 +177,7 @@ impl Machine {
     /// Rejects the login without checking the password in any of the readings that are left.
     pub fn fail_unchecked(self, failure: Failure) -> Step {
         match self.attempt.fail(failure) {
-            Step::Propose(propose) => Step::Propose(propose.skipping(self.readings.len())),
+            Step::Propose(propose) => Step::Propose(propose.skipping(self.readings.len() + self.left_out.unwrap_or(0))),
             step => step,
         }
     }
@@ -203,9 +220,13 @@ impl Machine {
             Failure::MalformedCode if self.is_hidden() => Failure::WrongCode,
             failure => failure,
         };
-        let step_up = early::step_up_after_wrong_code(&self.attempt);
+        // The reject of a static challenge must look the same for every name, and take as long.
+        let (step_up, skipped) = match self.left_out {
+            Some(left_out) => (None, left_out + self.readings.len() - 1),
+            None => (early::step_up_after_wrong_code(&self.attempt), 0),
+        };
         match self.attempt.fail(failure) {
-            Step::Propose(propose) => Step::Propose(propose.followed_by(step_up)),
+            Step::Propose(propose) => Step::Propose(propose.followed_by(step_up).skipping(skipped)),
             step => step,
         }
     }
@@ -257,7 +278,7 @@ pub(super) fn challenge(attempt: Box<Attempt>, proven: &[Proven], next: Factor) 
         return attempt.fail(failure);
     }
     if let Some(token) = obvious.filter(|token| !sending::has_advance_code(&attempt, token)) {
-        return Step::SendCode(SendCode::new(attempt, proven.to_vec(), next, token, false));
+        return Step::SendCode(SendCode::new(attempt, proven.to_vec(), next, token, false).with_all_phones());
     }
     let conversation = attempt.conversation_after(&account.user, proven);
     let prompt = sending::prompt(&attempt, next, proven, Sent::Nothing);

@@ -65,6 +65,7 @@ mod renewal;
 mod request;
 mod retry;
 mod sending;
+mod static_challenge;
 mod step;
 mod unfinished;
 mod untyped;
@@ -78,7 +79,7 @@ pub use self::{
     factor::Proven,
     instructions::{ClientLabel, CodeEntry, Instruction, instructions, labelled_clients},
     passkey::PasskeyAnswer,
-    phone::{AwaitPhone, ShowNumber},
+    phone::{AwaitPhone, Heard, ShowNumber},
     qr::{QR_WORD, Qr, QrOffer},
     renewal::{CheckNewPassword, SetNewPassword},
     request::{Credential, Request},

@@ -5,6 +5,8 @@
 //! user first sees a number that has to be entered on the phone: someone who approves a login that another user has
 //! started does not know it.
 
+use std::sync::Arc;
+
 use crate::{
     command::{CodeProof, Failure},
     login::{
@@ -13,7 +15,7 @@ use crate::{
     },
     method::Use,
     stored::{
-        records::{PhoneVerdict, Report, Token},
+        records::{PhoneVerdict, Report, Token, TokenKind},
         state::State,
     },
     values::ids::{CodeId, ConversationId, TokenId},
@@ -57,6 +59,12 @@ pub struct AwaitPhone {
     question: CodeId,
 }
 
+/// The answer that decides, and the token that has given it.
+pub struct Heard {
+    pub verdict: PhoneVerdict,
+    phone: Arc<Token>,
+}
+
 impl AwaitPhone {
     pub(super) fn new(mut asked: SendCode, question: CodeId) -> Self {
         asked.attempt.awaits_phone = true;
@@ -77,11 +85,25 @@ impl AwaitPhone {
         is_first.then_some(sent.question.as_ref()?.asked_ms)
     }
 
-    /// The phone's answer according to this state; none while it may still answer. The state must already contain the
-    /// question.
-    pub fn says(&self, state: &State) -> Option<PhoneVerdict> {
-        let received_ms = self.asked.attempt.request.received_ms;
-        verdict(state, self.asked.token.id, self.question, received_ms)
+    /// The answer of the phones that were asked, according to this state; none while one may still answer. The state
+    /// must already contain the question.
+    pub fn says(&self, state: &State) -> Option<Heard> {
+        let SendCode { attempt, token, .. } = &self.asked;
+        let tokens = attempt.account.iter().flat_map(|account| &account.tokens);
+        let others = tokens.filter(|other| other.kind == TokenKind::Push && other.id != token.id);
+        let heard = |phone: &Arc<Token>| {
+            let verdict = verdict(state, phone.id, self.question, attempt.request.received_ms)?;
+            let phone = phone.clone();
+            Some(Heard { verdict, phone })
+        };
+        // A report from one phone overrules an approval from another that the login has not used yet.
+        let rank = |heard: &Option<Heard>| match heard.as_ref().map(|it| it.verdict) {
+            Some(PhoneVerdict::No) => 0,
+            Some(PhoneVerdict::Yes) => 1,
+            None => 2,
+            Some(PhoneVerdict::Nothing) => 3,
+        };
+        [token].into_iter().chain(others).map(heard).min_by_key(rank)?
     }
 
     /// The question that the phone was asked.
@@ -92,7 +114,7 @@ impl AwaitPhone {
     /// Continues when the device waits no longer. An email may take longer than that, so its challenge is repeated.
     pub fn give_up(mut self, state: &State) -> Step {
         if self.asked.token.kind.channel().is_none() {
-            return self.answer(PhoneVerdict::Nothing);
+            return self.asked.attempt.fail(unanswered(&self.asked.token));
         }
         let sent = state.sent_code(self.asked.token.id);
         if sent.and_then(|it| state.dispatch(it.request)?.report) == Some(Report::Failed) {
@@ -102,9 +124,9 @@ impl AwaitPhone {
     }
 
     /// Continues with the phone's answer.
-    pub fn answer(self, says: PhoneVerdict) -> Step {
-        let (attempt, proofs, token) = (self.asked.attempt, self.asked.proofs, self.asked.token);
-        match says {
+    pub fn answer(self, says: Heard) -> Step {
+        let (attempt, proofs, token) = (self.asked.attempt, self.asked.proofs, says.phone);
+        match says.verdict {
             PhoneVerdict::Yes => {
                 let approved = CodeProof {
                     token: token.id,

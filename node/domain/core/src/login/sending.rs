@@ -15,7 +15,7 @@ use crate::{
         configured::Factor,
         records::{Channel, CodeKind, CodeKinds, SentCode, Token, TokenKind},
     },
-    values::ids::CodeId,
+    values::{ids::CodeId, level::LevelRule},
 };
 
 /// The kind of code that this keyword requests, if the factor accepts that kind.
@@ -35,7 +35,8 @@ pub(super) fn chosen(machine: &Machine) -> Option<Arc<Token>> {
     let (factor, typed) = (machine.part()?.factor, machine.typed());
     let addresses = addresses(&machine.attempt, factor, &machine.proofs);
     if let Some(kind) = keyword(factor, typed) {
-        return addresses.into_iter().find(|token| token.kind.code_kind() == kind);
+        let of_kind = Vec::from_iter(addresses.into_iter().filter(|token| token.kind.code_kind() == kind));
+        return preferred(&machine.attempt, &of_kind).or(of_kind.first()).cloned();
     }
     let number = Code::read(typed);
     let is_choice = machine.is_whole_field() && number.len() <= 2 && number.iter().all(u8::is_ascii_digit);
@@ -47,21 +48,36 @@ pub(super) fn chosen(machine: &Machine) -> Option<Arc<Token>> {
 /// Recovery codes do not count as another way, because they are for emergencies.
 pub(super) fn obvious(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Option<Arc<Token>> {
     let addresses = addresses(attempt, factor, proofs);
-    let preferred = attempt.account.as_ref()?.user.preferred;
-    if let Some(token) = addresses.iter().find(|token| Some(token.id) == preferred) {
+    if let Some(token) = preferred(attempt, &addresses) {
         return Some(token.clone());
     }
-    match &addresses[..] {
-        [only] if !others(attempt, factor, proofs) && !attempt.takes_passkey(factor) => Some(only.clone()),
-        _ => None,
+    // Without a menu, several phones are one way, because all of them are asked.
+    let asks_all = attempt.level.has(LevelRule::AllPhones) && !attempt.plan.has_prompts();
+    let is_one_way = addresses.len() == 1 || (asks_all && addresses.iter().all(|it| it.kind == TokenKind::Push));
+    if !is_one_way || others(attempt, factor, proofs) || attempt.takes_passkey(factor) {
+        return None;
     }
+    addresses.first().cloned()
 }
 
 /// The token to use if the user cannot choose: a phone if there is one, because its user need not type anything.
 pub(super) fn first_address(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Option<Arc<Token>> {
     let addresses = addresses(attempt, factor, proofs);
     let phone = addresses.iter().find(|token| token.kind == TokenKind::Push);
-    phone.or(addresses.first()).cloned()
+    phone.or(preferred(attempt, &addresses)).or(addresses.first()).cloned()
+}
+
+/// The one that the user chose last.
+fn preferred<'a>(attempt: &Attempt, addresses: &'a [Arc<Token>]) -> Option<&'a Arc<Token>> {
+    let preferred = attempt.user()?.preferred?;
+    addresses.iter().find(|token| token.id == preferred)
+}
+
+/// The phones that can prove this factor.
+pub(super) fn phones(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Vec<Arc<Token>> {
+    let mut all = addresses(attempt, factor, proofs);
+    all.retain(|token| token.kind == TokenKind::Push);
+    all
 }
 
 /// Whether the user has another kind of token that proves the factor.
@@ -163,7 +179,8 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
         Sent::Question(number) => (None, Some(number.into())),
         Sent::Link(token, _, number) => (Some(token.hint.clone()), Some(number.into())),
     };
-    let choice = |token: &Arc<Token>| (token.kind.channel(), token.hint.clone());
+    let addresses = addresses(attempt, asked, proofs);
+    let choice = |token: &Arc<Token>| (token.kind.channel(), hint(token, &addresses).into());
     match asked {
         Factor::Password => ChallengeKind::Password,
         Factor::Code(CodeKinds::REGISTRATION) => ChallengeKind::RegistrationCode,
@@ -184,7 +201,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
             },
             mails_links: attempt.plan.mails_links(),
             number,
-            choices: addresses(attempt, asked, proofs).iter().map(choice).collect(),
+            choices: addresses.iter().map(choice).collect(),
             qr: None,
         }),
     }
@@ -254,7 +271,10 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
         let mut choice = String::from(if place == 0 { first } else { ", " });
         let _ = match token.kind.channel() {
             Some(channel) => write!(choice, "{number} for {} to {}", channel_name(channel), address(token)),
-            None => write!(choice, "{number} for your phone"),
+            None => match hint(token, &addresses) {
+                "" => write!(choice, "{number} for your phone"),
+                name => write!(choice, "{number} for the phone \"{name}\""),
+            },
         };
         if text.len() + choice.len() > limits::PROMPT_BYTES {
             break;
@@ -262,6 +282,15 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
         text.push_str(&choice);
     }
     text.into()
+}
+
+/// What tells a token from the others in a menu: its masked address, or the name of one of several phones.
+fn hint<'a>(token: &'a Token, menu: &[Arc<Token>]) -> &'a str {
+    let is_phone = |token: &Token| token.kind == TokenKind::Push;
+    match is_phone(token) && menu.iter().filter(|it| is_phone(it)).count() > 1 {
+        true => &token.name[..token.name.floor_char_boundary(limits::MENU_NAME_BYTES)],
+        false => &token.hint,
+    }
 }
 
 fn channel_name(channel: Channel) -> &'static str {

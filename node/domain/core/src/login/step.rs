@@ -26,6 +26,7 @@ use crate::{
     },
     values::{
         ids::{CodeId, Sealed, TokenId, UserId},
+        level::LevelRule,
         outcome::{Outcome, Reason, Refusal},
     },
 };
@@ -310,6 +311,8 @@ pub struct SendCode {
     /// The factor that the code is for.
     pub(super) factor: Factor,
     pub(super) token: Arc<Token>,
+    /// The phones that are asked together with that one.
+    other_phones: Vec<Arc<Token>>,
     /// Whether the user asked for the code, rather than getting it by default.
     chosen: bool,
     /// Whether the challenge says that no code can be sent.
@@ -340,9 +343,38 @@ impl SendCode {
             proofs,
             factor,
             token,
+            other_phones: Vec::new(),
             chosen,
             is_undeliverable: false,
         }
+    }
+
+    /// For a token that the user has not picked from a menu. If it is a phone, the user may be holding another.
+    pub(super) fn with_all_phones(mut self) -> Self {
+        if self.token.kind == TokenKind::Push && self.attempt.level.has(LevelRule::AllPhones) {
+            self.other_phones = sending::phones(&self.attempt, self.factor, &self.proofs);
+            self.other_phones.retain(|phone| phone.id != self.token.id);
+        }
+        self
+    }
+
+    /// Leaves out the phones whose approval the verdict would not accept, unless that leaves none.
+    pub fn check_phones(&mut self, state: &State) {
+        let plan = &self.attempt.plan;
+        let counts = |phone: &Arc<Token>| {
+            let is_too_weak = plan.needs_unlimited_token() && phone.ceiling == Some(crate::Strength::SingleFactor);
+            plan.accepts_origin(state, phone) && plan.accepts_enrolment(phone) && !is_too_weak
+        };
+        self.other_phones.retain(counts);
+        if !counts(&self.token) && !self.other_phones.is_empty() {
+            self.token = self.other_phones.remove(0);
+        }
+    }
+
+    /// The phones that are asked; none if a message is sent.
+    pub fn phones(&self) -> impl Iterator<Item = &Arc<Token>> {
+        let all = [&self.token].into_iter().chain(&self.other_phones);
+        all.filter(|token| token.kind == TokenKind::Push)
     }
 
     /// Has the challenge say so if no message gateway serves the user.
@@ -398,6 +430,7 @@ impl SendCode {
             verifier: code.verifier,
             prefix: code.prefix,
             chosen: self.chosen,
+            other_phones: (!self.other_phones.is_empty()).then(|| self.other_phones.iter().map(|it| it.id).collect()),
             node: self.attempt.request.node,
         })
     }

@@ -22,7 +22,7 @@ pub(super) fn begin(attempt: Box<Attempt>, first: Factor) -> ControlFlow<Step, B
             ControlFlow::Break(machine::challenge(attempt, &[], first))
         }
         Some(token) => {
-            let send = SendCode::new(attempt, Vec::new(), first, token, false);
+            let send = SendCode::new(attempt, Vec::new(), first, token, false).with_all_phones();
             ControlFlow::Break(Step::SendCode(send))
         }
         None if is_name_alone(&attempt) => {

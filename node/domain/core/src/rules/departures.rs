@@ -15,7 +15,7 @@ use crate::{
     limits,
     plan::{is_in_any, needs_first_token, possible_memberships},
     stored::{
-        configured::{Application, ConfiguredRecord, DirectoryId},
+        configured::{Application, ConfiguredRecord, DirectoryId, Origin},
         event::{Event, UserEvent},
         records::{Binding, Group, NameKind, User, Wave},
         state::State,
@@ -41,15 +41,11 @@ pub(crate) fn review(state: &State, events: &mut Vec<Event>, now_ms: u64) {
         };
         // The last member that is still stored may leave the directory while the others are hidden.
         let is_gone = previous.is_active() && user.as_ref().is_none_or(|it| !it.is_active());
-        if let Some(origin) = previous.origin.as_ref().filter(|_| is_gone) {
+        if is_gone && let Some(origin) = &previous.origin {
             let restricting = restricting.get_or_insert_with(|| restricting_groups(state));
-            let is_in = |wanted: &Group| {
-                origin
-                    .groups
-                    .iter()
-                    .any(|it| wanted.may_mean(it, Some(origin.directory)))
-            };
-            let own = restricting.iter().filter(|(_, group)| is_in(group));
+            let own = restricting
+                .iter()
+                .filter(|(_, group)| listed_as(origin, group).is_some());
             left.extend(own.map(|&(object, group)| (object, group, origin.directory)));
         }
         if let Some(user) = user.filter(|it| !possible_memberships(previous).eq(possible_memberships(it))) {
@@ -77,6 +73,9 @@ fn last_members_since_ms(state: &State, directory: DirectoryId, now_ms: u64) -> 
 
 /// Whether deleting this directory user would lift a restriction, because departures do not return with the user.
 pub(crate) fn would_be_lifted(state: &State, user: &User, now_ms: u64) -> bool {
+    if !state.level().has(LevelRule::EmptiedGroups) {
+        return false;
+    }
     let returning = state.without_unkept_settings(user);
     let is_missed = |application: &Application, wave: &Wave| {
         let group = slice::from_ref(&wave.group);
@@ -90,11 +89,19 @@ pub(crate) fn would_be_lifted(state: &State, user: &User, now_ms: u64) -> bool {
     let mut left = user.departures.iter().flat_map(|it| &it.groups);
     // The group may turn out to be emptied.
     let has_just_left = user.is_active() && left.any(|(_, left_ms)| since_ms <= Some(*left_ms));
-    let mut applications = state.applications().filter(|_| needs_first_token(state, user));
-    state.level().has(LevelRule::EmptiedGroups)
-        && (has_just_left
-            || state.named_groups().any(|group| group.has_lost(user))
-            || applications.any(|it| it.waves().iter().any(|wave| is_missed(it, wave))))
+    if has_just_left || state.named_groups().any(|group| group.has_lost(user)) {
+        return true;
+    }
+    let mut applications = state.applications();
+    needs_first_token(state, user) && applications.any(|it| it.waves().iter().any(|wave| is_missed(it, wave)))
+}
+
+/// The directory's own name for this group, if it lists the user as a member.
+fn listed_as<'a>(origin: &'a Origin, wanted: &Group) -> Option<&'a Group> {
+    origin
+        .groups
+        .iter()
+        .find(|it| wanted.may_mean(it, Some(origin.directory)))
 }
 
 fn restricting_groups(state: &State) -> Vec<(Object, &Group)> {
@@ -140,11 +147,10 @@ fn note_left_groups<'a>(
     });
     let mut left = Vec::new();
     for &(object, wanted) in restricting {
-        let is_meant = |group: &&Group| wanted.may_mean(group, Some(directory));
-        let Some(group) = old.groups.iter().find(is_meant) else {
+        let Some(group) = listed_as(old, wanted) else {
             continue;
         };
-        if old.directory != directory || new.groups.iter().any(|it| is_meant(&it)) {
+        if old.directory != directory || listed_as(new, wanted).is_some() {
             continue;
         }
         if kept.iter().all(|(known, _)| known != group) {
@@ -169,8 +175,8 @@ fn is_emptied(state: &State, events: &[Event], (wanted, directory): (&Group, Dir
     let is_unchanged = |user: &&Arc<User>| !changed.contains_key(&user.id);
     let is_of_directory = |user: &User| user.origin.as_ref().is_some_and(|it| it.directory == directory);
     let is_member = |user: &User| {
-        let mut groups = user.origin.iter().flat_map(|it| &it.groups);
-        is_of_directory(user) && user.is_active() && groups.any(|group| wanted.may_mean(group, Some(directory)))
+        let is_listed = user.origin.as_ref().is_some_and(|it| listed_as(it, wanted).is_some());
+        is_of_directory(user) && user.is_active() && is_listed
     };
     let candidates = state
         .candidates_in_group(wanted)

@@ -338,7 +338,7 @@ impl Tightening {
             Self::StaticCodeAsMfa => Affected::clients(state, |it| {
                 (is_told_strength(it) || it.machines.is_some()) && state.applications_at(it).any(takes_static_code)
             })
-            .only_users(state, |user| has_static_code(state, user)),
+            .only_users(state, |user| state.has_static_code(user.id)),
             Self::CodesAsMfa => Affected::clients(state, |it| is_told_strength(it) && has_only_codes(state, it)),
             Self::BindingDemands => Affected::clients(state, is_told_strength),
             Self::OfflineRules => Affected::clients(state, |client| {
@@ -364,7 +364,7 @@ impl Tightening {
                 state.portal_of(client.id).is_none() && state.applications_at(client).any(takes_static_code)
             })
             .only_users(state, |user| {
-                user.needs_mfa(state.policy()) && has_static_code(state, user)
+                user.needs_mfa(state.policy()) && state.has_static_code(user.id)
             }),
             Self::CodesAsRequiredMfa => Affected::clients(state, |client| {
                 state.portal_of(client.id).is_none() && !client.checks_password() && has_only_codes(state, client)
@@ -457,12 +457,6 @@ fn takes_static_code(application: &Application) -> bool {
     all_codes(application)
         .iter()
         .any(|kinds| kinds.contains(CodeKind::Static))
-}
-
-fn has_static_code(state: &State, user: &User) -> bool {
-    state
-        .tokens_of(user.id)
-        .any(|it| it.kind.code_kind() == CodeKind::Static)
 }
 
 /// Whether a login at this client can have several codes, and no password that Quorate checks.

@@ -187,6 +187,10 @@ pub enum LevelRule {
     OneStrength,
     /// An export of evidence has an audit record.
     AuditedEvidence,
+    /// Users can enrol their first token at a client of Entra ID.
+    EnrolmentAtExternalMfa,
+    /// Where one phone would be asked without a menu, all are.
+    AllPhones,
 }
 
 impl LevelRule {
@@ -246,6 +250,8 @@ impl LevelRule {
             Self::GracePeriodEnds => Level::SIXTH,
             Self::OneStrength => Level::SIXTH,
             Self::AuditedEvidence => Level::SIXTH,
+            Self::EnrolmentAtExternalMfa => Level::SIXTH,
+            Self::AllPhones => Level::SIXTH,
         }
     }
 }

@@ -274,3 +274,42 @@ fn an_isolated_node_strands_those_whose_factors_or_groups_it_does_not_accept() {
     assert_eq!(stranded("nodes=here level=2 groups=staff"), ["ann", "ben", "cat"]);
     assert_eq!(stranded("nodes=there level=2"), ["ann", "ben", "cat"]);
 }
+
+#[test]
+fn a_passkey_for_another_host_cannot_be_lost() {
+    for (host, lost) in [("console.example.net", 0), ("home.example.org", 1)] {
+        let mut world = World::founded(Level::CURRENT);
+        world.must(&[
+            "admin create-application app factors=password,passkey",
+            "admin create-client home secrets=none networks=none modes=two ; create-portal home",
+            "admin create-user ann password=pw ; set-access ann role=admin",
+        ]);
+        world.run_line(&format!("passkey add laptop by=ann synced=yes host={host}"));
+        let found = preview_and_apply(
+            &mut world,
+            "change-application app factors=password,passkey device-bound=yes",
+        );
+        assert_eq!(found.users, lost, "{host}");
+    }
+}
+
+#[test]
+fn a_lock_is_traced_to_its_record_whatever_its_length() {
+    let mut world = World::founded(Level::CURRENT);
+    world.must(&[
+        "admin create-application app lock=3600s ; create-client vpn modes=one",
+        "admin create-user ann password=pw ; create-token key user=ann",
+    ]);
+    let mut locks = Vec::new();
+    for guess in 0..=world.state.policy().max_code_failures {
+        world.run_lines(&["wait 1s", &format!("login vpn ann pw{guess:06}")]);
+        let (_, bytes) = world.state.audit().open_records().last().unwrap();
+        locks.push(
+            world
+                .state
+                .locked_by(&AuditRecord::from_bytes(bytes).unwrap())
+                .is_some(),
+        );
+    }
+    assert!(locks.ends_with(&[false, true, false]), "{locks:?}");
+}

@@ -216,6 +216,7 @@ pub(super) async fn verification(site: &Site, expected: Option<Head>) -> Result<
         Err(error) => return Err(error),
     };
     Ok(AuditVerification {
+        unreadable_seq: None,
         ok: problem.is_none(),
         first_seq,
         records,

@@ -7,7 +7,7 @@ use quorate_api::{
 };
 use quorate_app::{Argon2idParts, ImportStatus, ImportedPassword, PasswordVerifier, RowVerdict};
 use quorate_core::Channel;
-use quorate_message::{FieldError, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use super::mirror::Mirror;
@@ -68,6 +68,11 @@ pub(crate) async fn gather(call: Call<GatherRows>) -> Answer<GatheredRows> {
         match verdict {
             RowVerdict::New => (),
             RowVerdict::There => answer.there.push(row),
+            RowVerdict::NewBut(note) => answer.notes.extend(row_note(row, &note)),
+            RowVerdict::ThereBut(notes) => {
+                answer.there.push(row);
+                answer.notes.extend(notes.iter().filter_map(|note| row_note(row, note)));
+            }
             RowVerdict::Wrong(errors) => {
                 let errors: Vec<FieldProblem> = errors.into_iter().map(named).collect();
                 answer.wrong.push(WrongRow { row, errors });
@@ -76,6 +81,10 @@ pub(crate) async fn gather(call: Call<GatherRows>) -> Answer<GatheredRows> {
     }
     answer.wrong.sort_by_key(|wrong| wrong.row);
     Ok(Reply::plain(answer))
+}
+
+fn row_note(row: u32, note: &Message) -> Option<quorate_api::RowNote> {
+    quorate_api::CodedMessage::of(note).map(|note| quorate_api::RowNote { row, note })
 }
 
 /// The use case names the field for a seed in bytes; this API has it in Base32.
@@ -95,6 +104,7 @@ fn read(row: ImportRow) -> Result<quorate_app::ImportRow, Failure> {
             spec: token_spec::read(row.token)?,
             disabled: row.disabled,
             self_enrolled: row.self_enrolled,
+            owner_password: row.owner_password_hash.as_ref().map(verifier).transpose()?,
         })),
     }
 }
@@ -121,6 +131,7 @@ fn read_user(user: ImportedUser) -> Result<quorate_app::ImportedUser, Failure> {
     Ok(quorate_app::ImportedUser {
         password,
         addresses: addresses.collect(),
+        invitation_email: user.invitation_email.as_ref().map(secret::clear),
         name: user.name,
         display_name: user.display_name,
         groups: user.groups,
@@ -171,6 +182,7 @@ fn shape(id: &str, standing: ImportStatus) -> Import {
     let left_out = standing.first_left_out.into_iter();
     Import {
         id: id.to_owned(),
+        takes_invitation_email: true,
         waiting: standing.waiting,
         wrong: standing.wrong,
         users_created: standing.users_created,

@@ -30,7 +30,7 @@ async fn apply(node: &Node, batch: Value) -> (Value, bool) {
 #[tokio::test]
 async fn a_batch_creates_all_clients_or_none_and_leaves_existing_ones() {
     let node = node().await;
-    let (existing, new) = (device("a", "192.0.2.9"), device("c", "192.0.2.2"));
+    let (existing, new) = (device("a", "192.0.2.1"), device("c", "192.0.2.2"));
     let (plan, is_applied) = apply(&node, json!({"create": [existing, new, device("d", "nowhere")]})).await;
     assert!(!is_applied);
     assert_eq!(plan["mistakes"][0]["field"], "client[2].networks[0]");
@@ -41,6 +41,24 @@ async fn a_batch_creates_all_clients_or_none_and_leaves_existing_ones() {
     assert_eq!(column(&plan["warnings"], "clients"), [json!(["a"]), json!(["c"])]);
     assert_eq!(node.get("clients/a").await["networks"], json!(["192.0.2.1/32"]));
     assert_eq!(node.get("clients/c").await["secrets"], 1);
+}
+
+#[tokio::test]
+async fn a_device_that_would_get_no_client_is_a_mistake() {
+    let node = node().await;
+    let (plan, is_applied) = apply(&node, json!({"create": [device("a", "192.0.2.9")]})).await;
+    assert!(
+        !is_applied && plan["mistakes"][0]["field"] == "client[0].networks",
+        "{plan}"
+    );
+
+    let crowd = Vec::from_iter((0..65).map(|n| device(&format!("sw{n}"), "192.0.2.7")));
+    let (plan, is_applied) = apply(&node, json!({"create": crowd})).await;
+    let mistakes = plan["mistakes"].to_string();
+    assert!(
+        !is_applied && mistakes.contains("192.0.2.7/32 already has 64"),
+        "{mistakes}"
+    );
 }
 
 #[tokio::test]

@@ -1,8 +1,9 @@
 //! Invitations, through the router, the use cases and the core.
 
+use quorate_core::Role;
 use serde_json::json;
 
-use crate::support::Node;
+use crate::support::{Node, column};
 
 #[tokio::test]
 async fn only_those_who_are_meant_are_invited() {
@@ -29,6 +30,27 @@ async fn only_those_who_are_meant_are_invited() {
     let awaited = node.get(path).await;
     assert_eq!(awaited["items"].as_array().unwrap().len(), 1);
     assert_eq!(awaited["items"][0]["user"], "alice");
+}
+
+#[tokio::test]
+async fn a_new_address_replaces_the_previous_one_and_ends_the_invitation() {
+    let node = Node::upgraded().await;
+    node.post("users", json!({"name": "alice", "email": "typo@example.org"}))
+        .await;
+    node.post("invitations", json!({"users": ["alice"]})).await;
+    let kinds = async || column(&node.get("users/alice/tokens").await["items"], "kind");
+    assert!(kinds().await.contains(&json!("registration")));
+
+    let (change, auditor) = (
+        json!({"mail": "alice@example.org"}),
+        node.bearer_of(Role::Auditor).await,
+    );
+    let refused = node.with_token(&auditor, "PATCH", "users/alice", change.clone()).await;
+    assert_eq!(refused.problem().permission.as_deref(), Some("manage_tokens"));
+    node.patch("users/alice", change).await;
+    assert_eq!(kinds().await, ["email"]);
+    node.patch("users/alice", json!({"mail": ""})).await;
+    assert!(kinds().await.is_empty());
 }
 
 #[tokio::test]

@@ -104,3 +104,28 @@ async fn a_curly_apostrophe_finds_the_user_unless_it_is_another_users_name() {
     node.post("users", json!({"name": "o’brien"})).await;
     assert_eq!(found().await, "o’brien");
 }
+
+#[tokio::test]
+async fn a_configuration_takes_the_dates_that_options_take() {
+    let node = node().await;
+    for line in include_str!("../../../../base/message/src/times/dates.txt")
+        .lines()
+        .skip(1)
+    {
+        let (typed, meaning) = line.split_once('|').unwrap();
+        let plan = async |until: Value| {
+            let waves = [json!({"group": "pilot", "until_ms": until})];
+            let vpn = json!({"name": "vpn", "factors": [["password"], ["code"]], "waves": waves});
+            node.post("configuration/plan", json!({"configuration": {"application": [vpn]}}))
+                .await
+        };
+        let found = plan(json!(typed.trim())).await;
+        match quorate_message::times::date_ms(meaning.trim()) {
+            Ok(ms) => assert_eq!(found["changes"], plan(json!(ms)).await["changes"], "{line}"),
+            Err(_) => assert_eq!(
+                found["mistakes"][0]["field"], "application[0].waves[0].until_ms",
+                "{line}"
+            ),
+        }
+    }
+}

@@ -246,6 +246,20 @@ mod tests {
     }
 
     #[test]
+    fn forms_read_the_table_of_dates() {
+        let fields = [Field::moment("at_ms", "".text())];
+        for line in include_str!("../../../../base/message/src/times/dates.txt")
+            .lines()
+            .skip(1)
+        {
+            let (text, meaning) = line.split_once(" | ").unwrap();
+            let read = read(&fields, &Values::default().with("at_ms", text), &Reader::english());
+            let utc = |request: Value| quorate_message::utc(request["at_ms"].as_u64().unwrap());
+            assert_eq!(read.map_or("refused".to_owned(), utc), meaning, "{text}");
+        }
+    }
+
+    #[test]
     fn an_error_names_the_line_of_its_entry() {
         let typed = Values::parse(b"all=a,b%0A%0Ac%0Ad");
         let lines = |field: Field| ["all[1]", "all[2]"].map(|path| line_of(&field, &typed, path));

@@ -1,6 +1,7 @@
 //! Times and durations in words.
 
 use jiff::Timestamp;
+use quorate_message::times;
 
 use super::{Reader, Text, t};
 
@@ -15,10 +16,11 @@ impl Reader {
         at.to_zoned_datetime(self.zone.clone()).strftime(format).to_string()
     }
 
-    /// Reads `2026-12-25T09:14`, or only the day, in the reader's zone.
+    /// Reads a date, which is in the reader's zone unless it has an offset.
     pub fn parse_ms(&self, text: &str) -> Option<u64> {
-        let at = self.zone.to_timestamp(text.parse().ok()?).ok()?;
-        u64::try_from(at.as_millisecond()).ok()
+        let at_ms = u64::try_from(times::date_ms_in(text, &self.zone).ok()?).ok()?;
+        // In the API, 0 means that there is no such time.
+        Some(at_ms.max(1))
     }
 }
 

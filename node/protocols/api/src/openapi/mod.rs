@@ -47,7 +47,12 @@ fn describe() -> OpenApi {
     gathered.agent::<agent::Enrol, agent::Enrolled>(agent::ENROL_PATH, "agentEnrol", "Enrol with a machine token");
     gathered.agent::<agent::Login, agent::LoginResult>(agent::LOGINS_PATH, "agentLogin", "Verify a second factor");
     gathered.agent::<agent::CheckIn, agent::CheckedIn>(agent::CHECK_IN_PATH, "agentCheckIn", "Report to the cluster");
-    let schemas: BTreeMap<String, RefOr<Schema>> = gathered.schemas.into_iter().collect();
+    let mut schemas: BTreeMap<String, RefOr<Schema>> = gathered.schemas.into_iter().collect();
+    for name in crate::shared::NAMES {
+        if let Some(RefOr::T(Schema::Object(object))) = schemas.get_mut(*name) {
+            object.additional_properties = None;
+        }
+    }
     OpenApiBuilder::new()
         .info(info())
         .paths(gathered.paths)
@@ -73,7 +78,7 @@ fn info() -> utoipa::openapi::Info {
         .description(Some(
             "Administration of a Quorate cluster. You can send requests to any node; a change is confirmed once a \
              quorum has written it to disk. The API is available over TLS with a bearer token, and for root over a \
-             Unix socket without one.",
+             Unix socket without one. Later releases add fields to responses. An unknown field in a request is an error.",
         ))
         .license(Some(LicenseBuilder::new().name("Apache-2.0 OR MIT").build()))
         .build()

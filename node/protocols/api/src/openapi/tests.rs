@@ -48,6 +48,25 @@ fn operation_ids_are_unique() {
     assert!(seen.contains("createUser") && seen.contains("verifyAudit"));
 }
 
+#[test]
+fn every_response_may_gain_fields() {
+    let (document, mut names) = (parsed(), BTreeSet::new());
+    let paths = document["paths"].as_object().unwrap().values();
+    for operation in paths.flat_map(|path| path.as_object().unwrap().values()) {
+        gather(&operation["responses"], &mut names);
+    }
+    let mut checked = BTreeSet::new();
+    while let Some(name) = names.pop_first() {
+        let schema = document.pointer(&name[1..]).unwrap();
+        let is_closed = schema.to_string().contains(r#""additionalProperties":false"#);
+        assert!(!is_closed, "add {name} to shared.rs, or allow unknown fields");
+        if checked.insert(name) {
+            gather(schema, &mut names);
+        }
+    }
+    assert!(checked.len() > 100);
+}
+
 fn parsed() -> Value {
     serde_json::from_str(&super::document()).expect("the document is JSON")
 }

@@ -122,6 +122,11 @@ fn show(found: &AuditVerification, older: Older, format: Format) -> Done {
     format.show(found, |found| text(found, older));
     match found.ok {
         true => Ok(()),
+        false if found.unreadable_seq.is_some() => {
+            let failure =
+                Failure::refused("the audit log matches its signed heads, but this version cannot read all of it");
+            Err(failure.advise("verify it with the release that the cluster runs"))
+        }
         false => Err(Failure::new(Exit::AuditBroken, "the audit log is not valid")),
     }
 }
@@ -134,6 +139,7 @@ fn text(found: &AuditVerification, older: Older) -> String {
     };
     let verdict = match &found.problem {
         None => format!("{extent}: none deleted, edited, moved or cut off"),
+        Some(problem) if found.unreadable_seq.is_some() => format!("{extent}\nNOT FULLY CHECKED: {problem}"),
         Some(problem) => format!("{extent}\nBROKEN: {problem}"),
     };
     let signatures = signatures(&found.signed, found.first_seq);

@@ -44,8 +44,8 @@ pub struct FederationOptions {
     /// File with the CA certificates to trust for those requests. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE", help_heading = SHARED)]
     peer_ca: Option<PemFile>,
-    /// With --duo or --second-factor-only: whether users can enrol their first token after the client has checked their
-    /// password [default: false]
+    /// For Entra ID, --duo or --second-factor-only: whether users can enrol their first token after the client has
+    /// checked their password [default: false]
     #[arg(long, help_heading = "Second factor only")]
     enrol_first_factor: Option<bool>,
     #[command(flatten, next_help_heading = "OpenID Connect")]
@@ -391,9 +391,7 @@ pub fn text(client: &Client) -> Option<String> {
     ];
     general.extend(super::isolation::facts(client));
     let secrets = (client.oidc.is_some() || client.duo.is_some()).then(|| client.secrets.to_string());
-    let enrols = client
-        .is_second_factor_only()
-        .then(|| yes_no(client.enrol_first_factor));
+    let enrols = (client.is_second_factor_only() || client.entra.is_some()).then(|| yes_no(client.enrol_first_factor));
     let only = client.second_factor_only.then(|| yes_no(true));
     let optional = [
         ("secrets", &secrets),

@@ -139,6 +139,9 @@ pub enum ClientExtras {
         /// Read the new secret from standard input instead of generating one
         #[arg(long)]
         secret_stdin: bool,
+        /// Also give a Duo plugin a new client ID, which Duo's library for Java accepts
+        #[arg(long)]
+        new_client_id: bool,
     },
     /// Show the claims or SAML attributes that a user would send to a client
     Attributes { client: String, user: String },
@@ -152,19 +155,24 @@ pub enum ClientExtras {
 
 impl Extras for ClientExtras {
     async fn perform(self, session: &Session<'_>) -> Done {
-        let (client, keep_current, secret_stdin) = match self {
+        let (client, keep_current, secret_stdin, new_client_id) = match self {
             Self::RotateSecret {
                 client,
                 keep_current,
                 secret_stdin,
-            } => (client, keep_current, secret_stdin),
+                new_client_id,
+            } => (client, keep_current, secret_stdin, new_client_id),
             Self::Attributes { client, user } => return federation::preview(session, &client, &user).await,
             Self::Presets => return device::presets(session).await,
             Self::Import(import) => return import.perform(session).await,
             Self::Bulk(bulk) => return bulk.perform(session).await,
         };
         let secret = terminal::secret_if(secret_stdin, "shared secret")?;
-        let rotate = RotateSecret { secret, keep_current };
+        let rotate = RotateSecret {
+            secret,
+            keep_current,
+            new_client_id,
+        };
         let api = session.api()?;
         let mut shown = api
             .tell_and_announce(endpoints::ROTATE_SECRET, &[&client], &rotate)

@@ -11,6 +11,7 @@ use crate::formats::{
     password::{self, PasswordScheme},
     quote::quoted,
     read::Options,
+    restrictions,
     secret::SecretAlphabet,
 };
 
@@ -18,6 +19,8 @@ pub(super) enum Meaning {
     Password(ImportedPassword),
     /// `Auth-Type := Reject`: this user may not log in.
     Reject,
+    /// `Expiration`, in seconds since 1970.
+    Ends(Option<i64>),
     TotpSecret(Zeroizing<Vec<u8>>),
 }
 
@@ -45,6 +48,10 @@ const DIGESTS: [(&str, PasswordScheme, &str, usize, bool); 16] = [
 /// Reads one row of `radcheck`.
 pub(super) fn meaning(attribute: &str, op: &str, value: &str, options: &Options) -> Result<Meaning, RowRefusal> {
     let is = |name: &str| attribute.eq_ignore_ascii_case(name);
+    let value = unquoted(value)?;
+    if is("Expiration") {
+        return Ok(Meaning::Ends(restrictions::radius_date("value", value.trim())?));
+    }
     let known = is("Auth-Type") || is("TOTP-Secret") || is("TOTP-Key") || is_password(attribute);
     if !known {
         return Err(RowRefusal::Skipped(not_taken_over(attribute, op)));
@@ -72,20 +79,35 @@ pub(super) fn meaning(attribute: &str, op: &str, value: &str, options: &Options)
     Ok(Meaning::Password(password(attribute, value)?))
 }
 
+/// rlm_sql takes the quotes off a value, and computes one in back quotes.
+fn unquoted(value: &str) -> Result<&str, FieldError> {
+    let within = |quote: char| value.strip_prefix(quote)?.strip_suffix(quote);
+    if within('`').is_some() {
+        return Err(FieldError::new("value", msg::is_not_supported(), None));
+    }
+    Ok(within('"').or(within('\'')).unwrap_or(value))
+}
+
 /// `Auth-Type := Reject`.
-pub(super) fn is_reject(attribute: &str, value: &str) -> bool {
+fn is_reject(attribute: &str, value: &str) -> bool {
     attribute.eq_ignore_ascii_case("Auth-Type") && value.trim().eq_ignore_ascii_case("Reject")
 }
 
-/// Why an attribute is not imported. Conditions matter: without them, users may be able to log in where they could not.
+/// Why an attribute is not imported. Without it, users may be able to log in where they could not.
 pub(super) fn not_taken_over(attribute: &str, op: &str) -> Message {
-    let shown = quoted(attribute);
-    if attribute.eq_ignore_ascii_case("Expiration") {
-        msg::expiry_not_imported(shown)
-    } else if matches!(op, "==" | "!=" | "<" | "<=" | ">" | ">=" | "=~" | "!~" | "=*" | "!*") {
-        msg::condition_not_imported(shown)
-    } else {
-        msg::attribute_not_imported(shown)
+    const LIMITS: [&str; 5] = [
+        "Login-Time",
+        "Simultaneous-Use",
+        "Max-",
+        "Access-Period",
+        "Expire-After",
+    ];
+    let is_limit = LIMITS
+        .iter()
+        .any(|name| attribute.to_lowercase().starts_with(&name.to_lowercase()));
+    match is_limit || matches!(op, "==" | "!=" | "<" | "<=" | ">" | ">=" | "=~" | "!~" | "=*" | "!*") {
+        true => msg::condition_not_imported(quoted(attribute)),
+        false => msg::attribute_not_imported(quoted(attribute)),
     }
 }
 

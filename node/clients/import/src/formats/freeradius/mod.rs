@@ -16,7 +16,7 @@ use quorate_message::{FieldError, Message, msg};
 pub use self::reply::{ImportedAttribute, ImportedReply, ReplyOwner};
 use self::{
     attribute::{Meaning, meaning},
-    group::RejectedGroups,
+    group::RestrictedGroups,
     reply::Replies,
 };
 use crate::formats::{
@@ -26,7 +26,7 @@ use crate::formats::{
     intake::{Intake, RowRefusal, password_note},
     model::{ImportedPassword, ImportedToken, ImportedUser, UserName},
     report::Place,
-    sql,
+    restrictions, sql,
 };
 use crate::limits;
 
@@ -56,7 +56,7 @@ struct Row<'r> {
 struct Users {
     users: Vec<PendingUser>,
     by_name: BTreeMap<UserName, usize>,
-    rejected: RejectedGroups,
+    groups: RestrictedGroups,
 }
 
 struct PendingUser {
@@ -147,6 +147,22 @@ fn read_csv(input: &[u8], users: &mut Users, intake: &mut Intake) -> Result<(), 
     Ok(())
 }
 
+/// rlm_sql looks a name up with each character that is unsafe in SQL written as `=XX`, so the tables have it so.
+fn user_name(stored: &str) -> Result<UserName, FieldError> {
+    let is_safe = |it: &u8| !it.is_ascii() || it.is_ascii_alphanumeric() || b"@.-_: /".contains(it);
+    let mut parts = stored.trim().split('=');
+    let mut name = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok()) {
+            Some(escaped) if !is_safe(&escaped) => {
+                name.extend([char::from(escaped)].into_iter().chain(part[2..].chars()))
+            }
+            _ => name.extend(["=", part]),
+        }
+    }
+    fields::user_name("username", &name)
+}
+
 /// Whether these cells are the column names of one of the tables.
 pub(crate) fn is_header(cells: &[String]) -> bool {
     let has = |name: &str| cells.iter().any(|cell| cell == name);
@@ -170,12 +186,12 @@ impl Users {
 
     fn take(&mut self, number: u64, row: &Row, intake: &Intake) -> Result<(Message, Vec<Message>), RowRefusal> {
         if row.username.is_none() && row.groupname.is_some() && row.attribute.is_some() {
-            return self.rejected.take(row).map(|summary| (summary, Vec::new()));
+            return self.groups.take(row, intake).map(|summary| (summary, Vec::new()));
         }
         let name = row
             .username
             .ok_or_else(|| FieldError::new("username", msg::is_empty(), None))?;
-        let name = fields::user_name("username", name.trim())?;
+        let name = user_name(name)?;
         if let Some(group) = row.groupname {
             let group = fields::group_name("groupname", group)?;
             return self.add_group(number, name, group);
@@ -184,7 +200,12 @@ impl Users {
             .attribute
             .ok_or_else(|| FieldError::new("attribute", msg::is_empty(), None))?;
         let (op, value) = (row.op.unwrap_or(":="), row.value.unwrap_or_default());
-        self.apply(number, name, attribute, meaning(attribute, op, value, intake.options)?)
+        let meaning = meaning(attribute, op, value, intake.options);
+        if meaning.is_err() && attribute.eq_ignore_ascii_case("Expiration") {
+            // The date may have passed, and `--partial` imports the user's other rows.
+            self.of(name.clone(), number).user.enabled = false;
+        }
+        self.of(name, number).apply(number, attribute, meaning?, intake)
     }
 
     fn add_group(&mut self, number: u64, name: UserName, group: String) -> Result<(Message, Vec<Message>), RowRefusal> {
@@ -194,34 +215,6 @@ impl Users {
         }
         user.groups.insert(group);
         Ok((msg::row_group(), Vec::new()))
-    }
-
-    fn apply(
-        &mut self,
-        number: u64,
-        name: UserName,
-        attribute: &str,
-        meaning: Meaning,
-    ) -> Result<(Message, Vec<Message>), RowRefusal> {
-        let pending = self.of(name, number);
-        match meaning {
-            Meaning::Password(password) => pending.password(attribute, password),
-            Meaning::Reject => {
-                pending.user.enabled = false;
-                Ok((msg::row_user_disabled(), Vec::new()))
-            }
-            Meaning::TotpSecret(secret) => {
-                if pending.token.is_some() {
-                    return Err(FieldError::new("attribute", msg::is_second_totp_secret(), None).into());
-                }
-                let kind = OathParts::default().totp();
-                let summary = kind.summary();
-                let notes: Vec<Message> = fields::hash_note(false, &secret).into_iter().collect();
-                pending.token = Some(ImportedToken::new(kind, secret));
-                pending.token_row = number;
-                Ok((summary, notes))
-            }
-        }
     }
 
     fn of(&mut self, name: UserName, row: u64) -> &mut PendingUser {
@@ -242,7 +235,7 @@ impl Users {
     fn import_into(self, intake: &mut Intake) {
         let mut without = 0;
         for mut pending in self.users {
-            self.rejected.disable(&mut pending.user);
+            self.groups.restrict(&mut pending.user);
             without += u64::from(pending.user.password.is_none());
             if let Some(mut token) = pending.token {
                 token.owner = Some(pending.user.name.clone());
@@ -257,6 +250,37 @@ impl Users {
 }
 
 impl PendingUser {
+    fn apply(
+        &mut self,
+        number: u64,
+        attribute: &str,
+        meaning: Meaning,
+        intake: &Intake,
+    ) -> Result<(Message, Vec<Message>), RowRefusal> {
+        match meaning {
+            Meaning::Password(password) => self.password(attribute, password),
+            Meaning::Reject => {
+                self.user.enabled = false;
+                Ok((msg::row_user_disabled(), Vec::new()))
+            }
+            Meaning::Ends(ends_s) => {
+                self.user.ends_s = restrictions::earliest(self.user.ends_s, ends_s);
+                Ok((msg::row_user(), Vec::from_iter(intake.end_note(ends_s))))
+            }
+            Meaning::TotpSecret(secret) => {
+                if self.token.is_some() {
+                    return Err(FieldError::new("attribute", msg::is_second_totp_secret(), None).into());
+                }
+                let kind = OathParts::default().totp();
+                let summary = kind.summary();
+                let notes: Vec<Message> = fields::hash_note(false, &secret).into_iter().collect();
+                self.token = Some(ImportedToken::new(kind, secret));
+                self.token_row = number;
+                Ok((summary, notes))
+            }
+        }
+    }
+
     /// A clear-text password replaces a hash, and a verifiable hash replaces one that is not. Otherwise the first one
     /// stays.
     fn password(&mut self, attribute: &str, password: ImportedPassword) -> Result<(Message, Vec<Message>), RowRefusal> {

@@ -101,7 +101,7 @@ impl Replies {
         let whose = match row.table.name.as_str() {
             "radreply" => {
                 let name = row.text("username")?.ok_or_else(missing("username"))?;
-                ReplyOwner::User(fields::user_name("username", name.trim())?)
+                ReplyOwner::User(super::user_name(name)?)
             }
             _ => {
                 let name = row.text("groupname")?.ok_or_else(missing("groupname"))?;

@@ -7,12 +7,13 @@ use crate::formats::{
     encoding,
     quote::quoted_bytes,
     report::Place,
+    restrictions,
     text::{Bytes, utf8},
 };
 use crate::limits;
 
-/// The attributes that are read. Lines with others are skipped.
-const READ: [&str; 26] = [
+/// The attributes that are read, besides the [`restrictions`]. Lines with others are skipped.
+const READ: [&str; 23] = [
     "dn",
     "search",
     "result",
@@ -34,9 +35,6 @@ const READ: [&str; 26] = [
     "sambaacctflags",
     "useraccountcontrol",
     "nsaccountlock",
-    "pwdaccountlockedtime",
-    "accountexpires",
-    "shadowexpire",
     "member",
     "memberuid",
 ];
@@ -161,6 +159,7 @@ fn name(bytes: &[u8]) -> Option<&'static str> {
         plain
     };
     READ.into_iter()
+        .chain(restrictions::names())
         .find(|known| known.as_bytes().eq_ignore_ascii_case(plain))
 }
 

@@ -1,18 +1,17 @@
 //! The record of a person.
 
-use quorate_message::{FieldError, Message, msg};
+use quorate_message::{FieldError, msg};
 
 use super::entry::Entry;
 use crate::formats::{
-    active_directory, fields,
+    active_directory::{self, AccountControl},
+    fields,
     intake::{Content, RowRefusal},
     model::{ImportedPassword, ImportedUser, UserName},
     password::{self, PasswordScheme},
+    restrictions,
     text::utf8,
 };
-
-/// The values in Active Directory and shadow for an account that does not expire.
-const NEVER: [&str; 3] = ["0", "9223372036854775807", "-1"];
 
 /// Whether a record describes a person: by its class, or by a uid if it has no class.
 pub(crate) fn is_person(entry: &Entry) -> bool {
@@ -39,26 +38,19 @@ pub(crate) fn read(entry: &Entry) -> Result<Content, RowRefusal> {
         active_directory::add_group(&mut user.groups, utf8("memberOf", group)?)?;
     }
     user.password = password(entry)?;
+    let value_of = |name| entry.values(name).find(|value| !value.is_empty());
+    user.ends_s = restrictions::end_s(&value_of)?;
+    let mut notes = restrictions::not_kept(&value_of);
+    notes.extend(account.as_ref().and_then(AccountControl::note));
+    if entry.values("uid").count() > 1 {
+        notes.push(msg::first_uid_used());
+    }
     user.enabled = is_enabled(entry)? && account.is_none_or(|account| !account.is_disabled);
     Ok(Content {
         user: Some(user),
         token: None,
-        notes: notes(entry)?,
+        notes,
     })
-}
-
-fn notes(entry: &Entry) -> Result<Vec<Message>, FieldError> {
-    let mut notes = Vec::new();
-    if entry.values("uid").count() > 1 {
-        notes.push(msg::first_uid_used());
-    }
-    for attribute in ["accountexpires", "shadowexpire"] {
-        let expires = entry.text(attribute)?.is_some_and(|at| !NEVER.contains(&at));
-        if expires {
-            notes.push(msg::expiry_not_imported(attribute));
-        }
-    }
-    Ok(notes)
 }
 
 fn name(entry: &Entry) -> Result<UserName, FieldError> {
@@ -130,6 +122,5 @@ fn is_enabled(entry: &Entry) -> Result<bool, FieldError> {
     {
         return Ok(false);
     }
-    // As in the draft for LDAP password policies: this value means permanently locked, any other a temporary lockout.
-    Ok(entry.text("pwdaccountlockedtime")? != Some("000001010000Z"))
+    Ok(entry.text("pwdaccountlockedtime")? != Some(restrictions::PERMANENT_LOCK))
 }

@@ -1,11 +1,13 @@
 //! `--format pi`: a JSON list of tokens in an envelope.
 
+use std::collections::BTreeMap;
+
 use quorate_message::{FieldError, Message, msg};
 use serde::Deserialize;
 use serde_json::Value;
 use zeroize::Zeroizing;
 
-use super::{Facts, PERIOD, envelope, period};
+use super::{Facts, PERIOD, envelope, period, state::TokenState};
 use crate::formats::{
     error::ImportError,
     fields,
@@ -61,6 +63,11 @@ struct Exported {
     active: Text,
     revoked: Text,
     locked: Text,
+    failcount: Text,
+    maxfail: Text,
+    rollout_state: Text,
+    #[serde(rename = "_hashed_pin")]
+    pin_hash: Text,
     info_list: Info,
     user: Option<Owner>,
 }
@@ -79,6 +86,8 @@ struct Info {
     yubikey_id: Text,
     validity_period_start: Text,
     validity_period_end: Text,
+    #[serde(flatten)]
+    others: BTreeMap<String, Text>,
 }
 
 #[derive(Default, Deserialize)]
@@ -129,10 +138,17 @@ fn token(exported: &Exported, intake: &Intake) -> Result<Content, RowRefusal> {
     token.valid_from_s = period(PERIOD[0], exported.info_list.validity_period_start.get())?;
     token.valid_until_s = period(PERIOD[1], exported.info_list.validity_period_end.get())?;
     token.owner = owner(exported)?;
-    token.enabled = exported.active.get() != Some("false")
-        && exported.revoked.get() != Some("true")
-        && exported.locked.get() != Some("true");
     let mut notes = notes(exported, &token, &facts);
+    let state = TokenState {
+        is_active: exported.active.get() != Some("false")
+            && exported.revoked.get() != Some("true")
+            && exported.locked.get() != Some("true"),
+        failures: exported.failcount.number("failcount")?,
+        max_failures: exported.maxfail.number("maxfail")?,
+        rollout: exported.rollout_state.get().map(str::to_owned),
+        pin_hash: exported.pin_hash.get().map(|hash| hash.to_owned().into()),
+    };
+    state.apply(&mut token, |key| exported.info_list.others.get(key)?.get(), &mut notes)?;
     token.drift = facts.drift(&mut notes)?;
     Ok(Content::token(token, notes))
 }
@@ -149,9 +165,6 @@ fn notes(exported: &Exported, token: &ImportedToken, facts: &Facts) -> Vec<Messa
     let mut notes = Vec::new();
     if token.owner.is_none() {
         notes.push(msg::token_has_no_owner());
-    }
-    if !token.enabled {
-        notes.push(msg::token_stays_disabled());
     }
     if matches!(token.kind, TokenKind::YubikeyOtp { private_id: None, .. }) {
         notes.push(msg::use_yubikey_before_export());

@@ -17,6 +17,7 @@ use crate::formats::{
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut records = Records::of(input);
     intake.notes(records.skip_titles());
+    intake.note(msg::privacyidea_csv_lacks_restrictions());
     for record in records {
         match record {
             Ok(record) => {

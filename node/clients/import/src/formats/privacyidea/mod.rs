@@ -7,7 +7,7 @@
 //! mysqldump DATABASE token tokenowner tokeninfo realm     with the encryption key file (PI_ENCFILE) as key file
 //! ```
 //!
-//! The PIN of a token is not imported: privacyIDEA expects it in front of the code, Quorate asks for a password.
+//! privacyIDEA expects the PIN of a token in front of the code, where Quorate expects a password.
 //!
 //! All of this describes privacyIDEA 3.14 (older versions call the tool pi-token-janitor or privacyidea-token-janitor).
 //! In the tables of old versions keys have another padding, which is supported, too.
@@ -16,6 +16,7 @@ mod encfile;
 mod envelope;
 mod export;
 mod export_csv;
+mod state;
 mod tables;
 
 use quorate_message::{FieldError, Message, msg};
@@ -26,7 +27,7 @@ pub(crate) use self::{
 };
 
 use crate::formats::{
-    drift,
+    date, drift,
     fields::{self, OathParts},
     intake::RowRefusal,
     model::{TokenKind, YubikeyCounters},
@@ -51,7 +52,7 @@ pub(crate) const PERIOD: [&str; 2] = ["validity_period_start", "validity_period_
 
 /// One of [`PERIOD`], in seconds since 1970.
 pub(crate) fn period(field: &'static str, text: Option<&str>) -> Result<Option<i64>, FieldError> {
-    fields::optional(field, text.filter(|text| !text.is_empty()), fields::time)
+    fields::optional(field, text.filter(|text| !text.is_empty()), date::read)
 }
 
 impl Facts {

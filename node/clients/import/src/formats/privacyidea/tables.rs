@@ -11,7 +11,12 @@ use std::collections::BTreeMap;
 use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
-use super::{Facts, PERIOD, encfile::EncFile, period};
+use super::{
+    Facts, PERIOD,
+    encfile::EncFile,
+    period,
+    state::{COUNTERS, TokenState},
+};
 use crate::formats::{
     csv::{Record, Records},
     encoding,
@@ -79,7 +84,7 @@ struct TokenRow {
     description: Option<String>,
     key_enc: String,
     key_iv: String,
-    enabled: bool,
+    state: TokenState,
     /// From a join, if the operator exported one.
     owner: Option<Owner>,
 }
@@ -159,7 +164,8 @@ impl Tables {
             "tokeninfo" => {
                 if let (Some(token), Some(key), Some(value)) = (number("token_id")?, get("key")?, get("value")?) {
                     let kept = ["hashlib", "timeStep", "timeShift", "yubikey.prefix", "yubikey.tokenid"].contains(&key)
-                        || PERIOD.contains(&key);
+                        || PERIOD.contains(&key)
+                        || COUNTERS.as_flattened().contains(&key);
                     if kept && value.len() <= limits::TEXT_BYTES {
                         let info = self.info.entry(token).or_default();
                         info.insert(key.to_owned(), value.to_owned());
@@ -220,7 +226,6 @@ impl Tables {
         let mut token = ImportedToken::new(kind, secret);
         token.serial = fields::description("serial", Some(&stored.serial))?;
         token.name = stored.description.clone();
-        token.enabled = stored.enabled;
         token.last_timestep = facts.last_timestep();
         token.drift = facts.drift(&mut notes)?;
         token.valid_from_s = period(PERIOD[0], fact(PERIOD[0]).as_deref())?;
@@ -228,9 +233,9 @@ impl Tables {
         let (owner, note) = self.owner_of(stored)?;
         token.owner = owner;
         notes.extend(note);
-        if !token.enabled {
-            notes.push(msg::token_stays_disabled());
-        }
+        stored
+            .state
+            .apply(&mut token, |key| Some(info?.get(key)?.as_str()), &mut notes)?;
         Ok(Content::token(token, notes))
     }
 
@@ -260,6 +265,11 @@ fn number(column: &'static str, get: &Get) -> Result<Option<u64>, FieldError> {
 fn token_row(place: Place, get: &Get) -> Result<TokenRow, FieldError> {
     let boolean = |column: &'static str| get(column)?.map(|text| fields::boolean(column, text)).transpose();
     let text = |column: &'static str| Ok::<_, FieldError>(get(column)?.unwrap_or_default().to_owned());
+    // SQL Server writes a space for an empty text.
+    let filled = |column| {
+        let text = get(column)?.map(str::trim).filter(|text| !matches!(*text, "" | "NULL"));
+        Ok::<_, FieldError>(text.map(str::to_owned))
+    };
     let joined = match get("username")?.or(get("login")?) {
         None => get("user_id")?,
         name => name,
@@ -279,9 +289,15 @@ fn token_row(place: Place, get: &Get) -> Result<TokenRow, FieldError> {
         description: fields::description("description", get("description")?)?,
         key_enc: text("key_enc")?,
         key_iv: text("key_iv")?,
-        enabled: boolean("active")?.unwrap_or(true)
-            && !boolean("revoked")?.unwrap_or(false)
-            && !boolean("locked")?.unwrap_or(false),
+        state: TokenState {
+            is_active: boolean("active")?.unwrap_or(true)
+                && !boolean("revoked")?.unwrap_or(false)
+                && !boolean("locked")?.unwrap_or(false),
+            failures: number("failcount", get)?,
+            max_failures: number("maxfail", get)?,
+            rollout: filled("rollout_state")?,
+            pin_hash: filled("pin_hash")?.map(Zeroizing::new),
+        },
         owner: match joined {
             Some(user_id) => Some(Owner {
                 user_id: user_id.to_owned(),

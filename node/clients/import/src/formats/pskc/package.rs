@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 use super::policy;
 use crate::formats::{
-    encoding,
+    date, encoding,
     fields::{self, OathParts},
     intake::RowRefusal,
     model::UserName,
@@ -246,5 +246,5 @@ fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<Use
 /// A date from the key's policy or from the device, which use the same names.
 fn date_of(package: &Element, key: &Element, name: &str, field: &'static str) -> Result<Option<i64>, FieldError> {
     let of_device = package.text_at(&["deviceinfo", name]);
-    fields::optional(field, key.text_at(&["policy", name]).or(of_device), fields::time)
+    fields::optional(field, key.text_at(&["policy", name]).or(of_device), date::read)
 }

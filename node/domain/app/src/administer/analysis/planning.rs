@@ -143,7 +143,7 @@ impl Analysis {
             places: question.location.map(places_of).unwrap_or_default(),
             station: question.calling_station_id.map(Station::read),
             factors,
-            strength: strength.filter(|_| refusals.is_empty()),
+            strength: if refusals.is_empty() { strength } else { None },
             refusals,
             shortfall,
             client: client.clone(),

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use quorate_core::audit::{ChangeKind, Entry};
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry};
 use quorate_core::limits::DAY_MS;
 use quorate_core::{ApplicationId, ApplicationSettings, Client, Factor, Rollout};
 
@@ -101,5 +101,16 @@ async fn an_unanswered_challenge_after_the_deadline_is_recorded_once() {
         assert!(matches!(decision, Decision::Challenge { .. }), "{decision:?}");
     }
     let is_missed = |entry: &&Entry| matches!(entry, Entry::Changed(it) if it.kind == ChangeKind::DeadlineMissed);
-    assert_eq!(world.replica.entries().iter().filter(is_missed).count(), 1);
+    let missed = Vec::from_iter(world.replica.entries().iter().filter(is_missed).cloned());
+    let [entry] = missed.try_into().unwrap();
+    let of_gateway = crate::AuditFilter {
+        client: Some(gateway.id),
+        ..Default::default()
+    };
+    assert!(of_gateway.matches(&AuditRecord {
+        seq: 0,
+        at_ms: 0,
+        entry,
+        isolated: None
+    }));
 }

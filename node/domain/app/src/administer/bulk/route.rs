@@ -119,7 +119,11 @@ impl<'a> Route<'a> {
     pub(super) fn mailbox(&self) -> Option<Mailbox<'a>> {
         let is_lost = self.lost.iter().any(|token| mailbox::is_email(token));
         let listed = mailbox::listed(self.state, self.user, self.now_ms).filter(|_| !is_lost);
-        let token = || mailbox::tokens(self.state, self.user, self.now_ms).find(|token| !self.lost.contains(token));
+        let token = || {
+            let usable = mailbox::tokens(self.state, self.user, self.now_ms).filter(|token| !self.lost.contains(token));
+            // An address that was entered for invitations comes before those that get codes.
+            usable.min_by_key(|token| token.standing != quorate_core::Standing::Unverified)
+        };
         listed.map(Mailbox::Listed).or_else(|| Some(Mailbox::Token(token()?)))
     }
 

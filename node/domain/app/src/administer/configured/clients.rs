@@ -100,10 +100,10 @@ impl ConfiguredObjects {
         matches!(newest, Some(Ok(stored)) if quorate_seal::constant_time_eq(&stored, secret.as_bytes()))
     }
 
-    /// Generates the client ID of a Duo plugin.
+    /// Generates the client ID of a Duo plugin. Duo's library for Java accepts only those that start like Duo's own.
     #[must_use]
     pub fn draw_duo_client_id(&self) -> Box<str> {
-        self.draw_text::<DUO_CLIENT_ID_CHARS>().as_str().into()
+        format!("DI{}", *self.draw_text::<{ DUO_CLIENT_ID_CHARS - 2 }>()).into()
     }
 
     /// Generates the secret of a Duo plugin, which the edit shows once.

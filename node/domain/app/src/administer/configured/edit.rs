@@ -23,7 +23,7 @@ pub struct Edit<Id: Configured> {
     /// Whether the settings are only used to test a connection.
     pub(super) is_test: bool,
     pub(super) actor: Actor,
-    pub(crate) id: Id,
+    pub id: Id,
     /// The object that is changed, and the revision that it must still have.
     previous: Option<(Stored<Id>, Revision)>,
     /// Commands that store what does not fit into the change. They have no effect without it.

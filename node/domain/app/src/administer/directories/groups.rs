@@ -116,7 +116,7 @@ impl UserDirectories {
         let mut problem = GroupProblem::Missing;
         for (directory, found) in answers {
             let listed = found.iter().flat_map(|found| &found.groups);
-            let mut listed = listed.map(|it| listed_group(state.level(), &it.name, &it.dn, &it.unique_id));
+            let mut listed = listed.map(|it| listed_group(state.level(), &it.name, &it.dn, it.id_in(state)));
             if listed.any(|it| group.means(&it, Some(directory.id))) {
                 return None;
             }

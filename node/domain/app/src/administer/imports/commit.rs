@@ -146,6 +146,13 @@ impl Planned {
             _ if self.is_made(state) => RowState::Created,
             PlannedObject::User { name, .. } if state.user_by_name(name).is_some() => RowState::Exists,
             PlannedObject::User { .. } => RowState::New,
+            PlannedObject::Token {
+                owner,
+                sets_password: true,
+                ..
+            } if state.user(*owner).is_some_and(|it| !super::judge::takes_password(it)) => {
+                RowState::Impossible("its owner now has a password")
+            }
             PlannedObject::Token { owner, expires_ms, .. } => {
                 let free = match (state.user(*owner), owner) {
                     (Some(owner), _) => owner.tokens.len() < core_limits::TOKENS_PER_USER,

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal, SetUserAccess};
+use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal, SetPassword, SetUserAccess};
 use quorate_core::{
-    Actor, Change, LevelRule, Local, Mfa, Permission, Refusal, ScopeLimit, State, Strength, Token, TokenKind, UserId,
-    UserName, limits as core_limits,
+    Actor, Change, Channel, LevelRule, Local, Mfa, Permission, Refusal, ScopeLimit, State, Strength, Token, TokenKind,
+    User, UserId, UserName, limits as core_limits,
 };
 use quorate_credentials::in_normal_form;
 use quorate_message::msg;
@@ -14,7 +14,9 @@ use quorate_queue::Lane;
 use quorate_seal::Field;
 use tokio::time::Instant;
 
-use super::{ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict};
+use super::{
+    ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict, differences,
+};
 use crate::administer::AdminError;
 use crate::administer::users::local_attributes::{check_own_groups, check_own_language, check_scope};
 use crate::administer::{Material, TokenSpec};
@@ -34,9 +36,11 @@ pub(super) struct CheckedRows {
 #[derive(Default)]
 struct OwnedTokens {
     count: usize,
-    /// How many tokens with each name existed before the import, minus the rows that were matched with them. Names are
+    /// The tokens with each name that existed before the import, and how many rows were matched with them. Names are
     /// not unique: if an import has two tokens called "phone", one of them may exist already.
-    there: BTreeMap<Box<str>, usize>,
+    there: BTreeMap<Box<str>, (Vec<Arc<Token>>, usize)>,
+    /// Whether an earlier row has given the owner a password.
+    has_new_password: bool,
 }
 
 impl OwnedTokens {
@@ -44,7 +48,7 @@ impl OwnedTokens {
         let mut held = OwnedTokens::default();
         for token in tokens {
             held.count += 1;
-            *held.there.entry(token.name.clone()).or_default() += 1;
+            held.there.entry(token.name.clone()).or_default().0.push(token.clone());
         }
         held
     }
@@ -76,13 +80,14 @@ impl Imports {
         }
     }
 
-    /// Checks a row. If it will be created, later rows are checked as if it existed.
+    /// Checks a row. If it will be created, later rows are checked as if it existed. Removes a PIN that cannot
+    /// become a password.
     pub(super) fn judge_row(
         &self,
         actor: Actor,
         state: &State,
         judged: &mut CheckedRows,
-        row: &ImportRow,
+        row: &mut ImportRow,
     ) -> RowVerdict {
         match row {
             ImportRow::User(user) => self.judge_user(actor, state, judged, user),
@@ -93,8 +98,8 @@ impl Imports {
     fn judge_user(&self, actor: Actor, state: &State, judged: &mut CheckedRows, user: &ImportedUser) -> RowVerdict {
         let mut errors = FieldErrors::default();
         let name = self.users.check_user_name(&mut errors, "name", &user.name);
-        if name.as_ref().is_some_and(|name| state.user_by_name(name).is_some()) {
-            return RowVerdict::There;
+        if let Some(existing) = name.as_ref().and_then(|name| state.user_by_name(name)) {
+            return differences::of_user(existing, user, self.submitter.clock.now_ms());
         }
         errors.check_label("display_name", &user.display_name, true);
         let groups = check_own_groups(state, &mut errors, &user.groups);
@@ -111,18 +116,27 @@ impl Imports {
         if user.mfa_required && actor.permit(state, Permission::AssignRoles).is_err() {
             errors.add("mfa_required", msg::needs_admin_without_scopes(), None);
         }
+        if user.mail_self_enrolled && user.invitation_email.is_some() && !state.level().has(LevelRule::StepUpOnRequest)
+        {
+            errors.add("invitation_email", msg::is_not_supported(), msg::level_too_low());
+        }
         let mut self_enrolled = user
             .addresses
             .iter()
             .filter(|(channel, _)| user.is_self_enrolled(*channel));
-        if let Some((channel, _)) = self_enrolled
-            .next()
-            .filter(|_| !state.level().has(LevelRule::StepUpOnRequest))
+        if !state.level().has(LevelRule::StepUpOnRequest)
+            && let Some((channel, _)) = self_enrolled.next()
         {
             errors.add(channel.into_str(), msg::is_not_supported(), msg::level_too_low());
         }
         let mut channels = BTreeSet::new();
-        for (channel, typed) in &user.addresses {
+        let invited_at = user.invitation_email.iter().map(|typed| (&Channel::Email, typed));
+        for (channel, typed) in user
+            .addresses
+            .iter()
+            .map(|(channel, typed)| (channel, typed))
+            .chain(invited_at)
+        {
             let form = address::form(*channel);
             let right = address::normal(*channel, typed, "").is_some();
             errors.require(right, channel.into_str(), msg::has_invalid_format(), form);
@@ -148,7 +162,13 @@ impl Imports {
         }
     }
 
-    fn judge_token(&self, actor: Actor, state: &State, judged: &mut CheckedRows, token: &ImportedToken) -> RowVerdict {
+    fn judge_token(
+        &self,
+        actor: Actor,
+        state: &State,
+        judged: &mut CheckedRows,
+        token: &mut ImportedToken,
+    ) -> RowVerdict {
         let mut errors = FieldErrors::default();
         token.spec.check(&mut errors);
         let now_ms = self.submitter.clock.now_ms();
@@ -167,9 +187,16 @@ impl Imports {
         };
         let mut errors = FieldErrors::default();
         let held = judged.held(state, owner);
-        if let Some(left) = held.there.get_mut(&*token.spec.name).filter(|left| **left > 0) {
-            *left -= 1;
-            return RowVerdict::There;
+        if let Some((namesakes, matched)) = held.there.get_mut(&*token.spec.name)
+            && *matched < namesakes.len()
+        {
+            *matched += 1;
+            return match (differences::of_token(namesakes, token), &token.owner_password) {
+                (RowVerdict::There, Some(_)) if state.user(owner).is_some_and(|it| takes_password(it)) => {
+                    RowVerdict::ThereBut(vec![msg::pin_not_imported()])
+                }
+                (verdict, _) => verdict,
+            };
         }
         let room = match owner {
             UserId(0) => core_limits::STOCK,
@@ -183,13 +210,19 @@ impl Imports {
         } else if owner == UserId(0) && !token.spec.kind.is_device() {
             errors.add("owner", msg::is_missing(), msg::only_devices_can_be_unassigned());
         }
-        match errors.finish() {
-            Ok(()) => {
-                held.count += 1;
-                RowVerdict::New
-            }
-            Err(errors) => RowVerdict::Wrong(errors),
+        if let Err(errors) = errors.finish() {
+            return RowVerdict::Wrong(errors);
         }
+        held.count += 1;
+        if token.owner_password.is_none() {
+            return RowVerdict::New;
+        }
+        if held.has_new_password || !state.user(owner).is_some_and(|it| takes_password(it)) {
+            token.owner_password = None;
+            return RowVerdict::NewBut(msg::pin_not_used_as_password());
+        }
+        held.has_new_password = true;
+        RowVerdict::New
     }
 
     fn owner(
@@ -231,7 +264,7 @@ impl Imports {
     async fn plan_imported_user(
         &self,
         judged: &CheckedRows,
-        user: ImportedUser,
+        mut user: ImportedUser,
         deadline: Instant,
     ) -> Result<Planned, AdminError> {
         let mut errors = FieldErrors::default();
@@ -246,11 +279,9 @@ impl Imports {
         };
         let name = errors.finish_with(name)?;
         let id = *judged.users.get(&name).ok_or(AdminError::Conflict)?;
-        let ceilings = Vec::from_iter(
-            user.addresses
-                .iter()
-                .map(|(channel, _)| user.is_self_enrolled(*channel).then_some(Strength::SingleFactor)),
-        );
+        let mut addresses = Vec::from_iter(user.addresses.drain(..).map(|(channel, typed)| (channel, typed, true)));
+        addresses.extend(user.invitation_email.take().map(|typed| (Channel::Email, typed, false)));
+        let is_self_enrolled = Vec::from_iter(addresses.iter().map(|it| user.is_self_enrolled(it.0)));
         let foreign_password = matches!(user.password, Some(ImportedPassword::Foreign(_)));
         let lane = Lane::ADMINISTRATION;
         let verifier = match user.password {
@@ -282,16 +313,16 @@ impl Imports {
                 local,
             }));
         }
-        for ((channel, typed), ceiling) in user.addresses.into_iter().zip(ceilings) {
+        for ((channel, typed, is_factor), is_self_enrolled) in addresses.into_iter().zip(is_self_enrolled) {
             let spec = TokenSpec {
                 name: channel.into_str().to_owned(),
                 kind: TokenKind::Sent { channel },
                 material: Material::Address(typed),
-                verified: Some(true),
+                verified: Some(is_factor),
                 ..TokenSpec::default()
             };
             let (mut create, _) = self.tokens.draft_token(id, Some(&name), spec);
-            create.ceiling = ceiling;
+            create.ceiling = is_self_enrolled.then_some(Strength::SingleFactor);
             changes.push(Change::CreateToken(create));
         }
         if user.mfa_required {
@@ -350,12 +381,31 @@ impl Imports {
         if token.disabled {
             changes.push(Change::DisableToken(DisableToken { token: id, expected }));
         }
+        if let Some(verifier) = &token.owner_password {
+            changes.push(Change::SetPassword(SetPassword {
+                user: owner,
+                expected,
+                password: Some(self.submitter.seal(Field::UserPassword, owner.0, &verifier.encode())),
+                must_change_password: false,
+            }));
+        }
+        let sets_password = token.owner_password.is_some();
         Ok(Planned {
             subject,
-            what: PlannedObject::Token { id, owner, expires_ms },
+            what: PlannedObject::Token {
+                id,
+                owner,
+                expires_ms,
+                sets_password,
+            },
             changes,
         })
     }
+}
+
+/// A PIN never replaces a password, here or in a directory. Staff and invited users may lack one on purpose.
+pub(super) fn takes_password(user: &User) -> bool {
+    user.password.is_none() && user.origin.is_none() && user.role == quorate_core::Role::User && !user.awaits_password()
 }
 
 /// The user that a name refers to: first an existing user or one from this import with exactly this name, then a user

@@ -14,6 +14,7 @@
 //! therefore simply be started again from the same file.
 
 mod commit;
+mod differences;
 mod judge;
 #[cfg(test)]
 mod tests;
@@ -23,7 +24,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use quorate_core::{Actor, ApiTokenId, Change, Channel, Permission, TokenId, UserId, UserName};
-use quorate_message::{FieldError, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_seal::{ForeignHash, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -54,6 +55,8 @@ pub struct ImportedUser {
     /// Where codes are sent, from the first login on. The addresses count as verified: whoever runs the import vouches
     /// for them.
     pub addresses: Vec<(Channel, Zeroizing<String>)>,
+    /// Where invitations are sent. It becomes an unverified email token.
+    pub invitation_email: Option<Zeroizing<String>>,
     pub disabled: bool,
     /// The end date, in ms since 1970. One that has passed disables the user instead.
     pub ends_ms: Option<u64>,
@@ -92,6 +95,8 @@ pub struct ImportedToken {
     pub disabled: bool,
     /// Whether its user enrolled it with a single factor, in the cluster that exported it.
     pub self_enrolled: bool,
+    /// The token's PIN, as the password for an owner who is an existing local user without one.
+    pub owner_password: Option<PasswordVerifier>,
 }
 
 /// The result of checking a row.
@@ -101,6 +106,10 @@ pub enum RowVerdict {
     New,
     /// It exists already and is left unchanged.
     There,
+    /// It will be created, but without this.
+    NewBut(Message),
+    /// It is left unchanged, although it differs from the row in these ways.
+    ThereBut(Vec<Message>),
     /// It cannot be created.
     Wrong(Vec<FieldError>),
 }
@@ -171,6 +180,7 @@ enum PlannedObject {
         /// 0 for an unassigned token.
         owner: UserId,
         expires_ms: Option<u64>,
+        sets_password: bool,
     },
 }
 
@@ -256,9 +266,9 @@ impl Imports {
         let mut verdicts = Vec::with_capacity(rows.len());
         for mut row in rows {
             self.complete_row(&mut row);
-            let verdict = self.judge_row(actor, &state, &mut staged.judged, &row);
+            let verdict = self.judge_row(actor, &state, &mut staged.judged, &mut row);
             staged.standing.count(&verdict, &row);
-            if verdict == RowVerdict::New && !only_look {
+            if matches!(verdict, RowVerdict::New | RowVerdict::NewBut(_)) && !only_look {
                 match self.plan_row(&staged.judged, row, deadline).await {
                     Ok(planned) => staged.rows.push_back(planned),
                     Err(error) => {
@@ -321,9 +331,9 @@ fn import_owner(actor: Actor) -> Result<ImportOwner, AdminError> {
 impl ImportStatus {
     fn count(&mut self, verdict: &RowVerdict, row: &ImportRow) {
         match (verdict, row) {
-            (RowVerdict::New, _) => (),
-            (RowVerdict::There, ImportRow::User(_)) => self.users_there += 1,
-            (RowVerdict::There, ImportRow::Token(_)) => self.tokens_there += 1,
+            (RowVerdict::New | RowVerdict::NewBut(_), _) => (),
+            (RowVerdict::There | RowVerdict::ThereBut(_), ImportRow::User(_)) => self.users_there += 1,
+            (RowVerdict::There | RowVerdict::ThereBut(_), ImportRow::Token(_)) => self.tokens_there += 1,
             (RowVerdict::Wrong(_), _) => self.wrong += 1,
         }
     }

@@ -15,6 +15,7 @@ fn user(name: &str) -> ImportRow {
 
 fn token(owner: Option<&str>, name: &str) -> ImportRow {
     ImportRow::Token(ImportedToken {
+        owner_password: None,
         owner: owner.map(str::to_owned),
         spec: TokenSpec {
             name: name.to_owned(),
@@ -49,6 +50,7 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
         vec![
             ImportRow::User(ImportedUser {
                 name: "\\Alice".to_owned(),
+                invitation_email: None,
                 display_name: "Alice".to_owned(),
                 password: Some(ImportedPassword::Clear(secret("Correct 9 horse"))),
                 groups: vec!["vpn".to_owned(), "admins".to_owned(), "vpn".to_owned()],

@@ -137,6 +137,7 @@ impl Tokens {
             verifier: new.verifier.clone(),
             prefix: new.prefix,
             chosen: false,
+            other_phones: None,
             node: self.submitter.node,
         })
     }

@@ -6,9 +6,7 @@ use quorate_core::change::{
     AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, LiftRestrictions,
     RequirePasswordChange, SetEndDate, SetLocal, SetPassword, UnlockUser,
 };
-use quorate_core::{
-    Actor, Change, Channel, Local, Revision, Sealed, State, TokenId, TokenKind, User, UserId, UserName,
-};
+use quorate_core::{Actor, Change, Local, Revision, Sealed, State, TokenId, User, UserId, UserName};
 use quorate_credentials::{broken_rules, fold_name, in_normal_form};
 use quorate_message::msg;
 use quorate_queue::Lane;
@@ -17,14 +15,14 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::Users;
+use super::invitation_address;
 use super::local_attributes::{LocalAttributes, check_own_groups, check_scope};
 use crate::administer::AdminError;
-use crate::administer::{AccessChange, Enrolment, Material, TokenSpec};
+use crate::administer::{AccessChange, Enrolment, TokenSpec};
 use crate::clients::fields::FieldErrors;
 use crate::limits;
 use crate::ports::Contact;
 use crate::ports::nt_hash_to_keep;
-use crate::users::address;
 use crate::users::names::{user_by_own_name, user_named};
 use crate::users::passwords::{History, add_broken};
 
@@ -54,22 +52,13 @@ pub struct NewUser {
 impl NewUser {
     /// The token for the email address, if there is one.
     fn mailbox(&self, errors: &mut FieldErrors) -> Option<TokenSpec> {
-        let channel = Channel::Email;
         if self.chooses_password && self.password.is_some() {
             errors.add("password", msg::is_chosen_by_user(), msg::omit_field());
         }
-        let normal = self
-            .email
-            .as_deref()
-            .and_then(|typed| address::normal(channel, typed, ""));
-        if normal.is_none() && (self.email.is_some() || self.chooses_password) {
-            errors.add("email", msg::is_missing_or_malformed(), address::form(channel));
+        if self.email.is_none() && !self.chooses_password {
+            return None;
         }
-        Some(TokenSpec {
-            kind: TokenKind::Sent { channel },
-            material: Material::Address(Zeroizing::new(normal?)),
-            ..TokenSpec::default()
-        })
+        invitation_address::token(errors, "email", self.email.as_deref().unwrap_or_default())
     }
 }
 
@@ -194,10 +183,20 @@ impl Users {
         actor: Actor,
         user: UserId,
         expected: Option<Revision>,
-        change: UserChange,
+        mut change: UserChange,
     ) -> Result<Arc<User>, AdminError> {
         let former = self.submitter.read_user(user)?;
         let mut errors = FieldErrors::default();
+        let mut of_address = Vec::new();
+        if former.origin.is_none()
+            && let Some(typed) = change.contact.mail.take()
+        {
+            let new = match typed.is_empty() {
+                true => None,
+                false => invitation_address::token(&mut errors, "mail", &typed),
+            };
+            of_address = invitation_address::replace(&self.submitter.state(), &self.tokens, user, new);
+        }
         let name = match &change.name {
             Some(typed) => self.check_user_name(&mut errors, "name", typed),
             None => Some(former.name.clone()),
@@ -263,6 +262,7 @@ impl Users {
             let expected = expected.take();
             changes.push(Change::SetLocal(SetLocal { user, expected, local }));
         }
+        changes.extend(of_address);
         if !changes.is_empty() {
             self.submitter.administer(actor, changes).await?;
         }

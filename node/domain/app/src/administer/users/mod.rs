@@ -6,6 +6,7 @@ mod ends;
 mod in_directory;
 #[cfg(test)]
 mod in_directory_tests;
+mod invitation_address;
 pub(super) mod local_attributes;
 mod own_password;
 #[cfg(test)]

@@ -31,9 +31,9 @@ impl FoundEntries {
         };
         for it in listed {
             found.add(
-                listed_group(state.level(), &it.name, &it.dn, &it.unique_id),
+                listed_group(state.level(), &it.name, &it.dn, it.id_in(state)),
                 &it.dn,
-                &it.unique_id,
+                it.id_in(state),
                 EntryMembers::Unseen,
             );
         }

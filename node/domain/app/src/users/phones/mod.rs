@@ -205,7 +205,8 @@ impl Phones {
         let shown = Shown::of(&state, token)?;
         let now_ms = state.stamp().ms.max(self.deps.now_ms());
         let answer = state.phone_says(token.id, shown.question, now_ms);
-        answer.is_none().then_some(shown)
+        // A thief approves at once on a stolen phone, and the owner must still see the login.
+        (answer.is_none() || state.may_still_report(token, now_ms)).then_some(shown)
     }
 
     /// Records the phone's answer, once. Approving with a number other than the one that the login displays counts as a

@@ -39,6 +39,7 @@ impl Phones {
             verifier: new.verifier,
             prefix: None,
             chosen: false,
+            other_phones: None,
             node: self.deps.node,
         });
         self.submit(&command).await?;

@@ -72,6 +72,7 @@ impl NextCode {
             verifier: code.verifier,
             prefix: code.prefix,
             chosen: false,
+            other_phones: None,
             node: login.judged.facts.node,
         }
     }

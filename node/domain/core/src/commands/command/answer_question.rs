@@ -3,6 +3,7 @@
 //!
 //! A question has one answer. A denial ends the login and counts as a wrong code: a stranger knows the password, and
 //! the lock stops further questions to the phone. A report also ends the user's sessions, and tells the helpdesk.
+//! If several phones were asked, the first answer decides, and each of the others can still report the login.
 
 use minicbor::{Decode, Encode};
 
@@ -63,6 +64,9 @@ impl AnswerQuestion {
         match question.answer {
             Some(former) if former == self.answer => return Ok(Decided::done(state.revision(), Vec::new())),
             Some(_) => return Err(Refusal::NotAllowed),
+            None if question.is_answered_elsewhere && self.answer != PhoneAnswer::Reported => {
+                return Err(Refusal::NotAllowed);
+            }
             None => (),
         }
         let user = state.user(token.user).ok_or(Refusal::NotFound)?;
@@ -76,11 +80,19 @@ impl AnswerQuestion {
             answer: self.answer,
             by_link: token.kind.channel().is_some(),
         }))];
+        let is_open = |phone: &TokenId| {
+            let asked = state.sent_code(*phone).filter(|it| it.id == self.code);
+            *phone != self.token && asked.is_some_and(|it| it.question.as_ref().is_some_and(|it| it.answer.is_none()))
+        };
+        let others = Box::from_iter(user.tokens.iter().copied().filter(is_open));
+        if !others.is_empty() {
+            events.push(Event::Message(MessageEvent::QuestionClosed(others)));
+        }
         if self.answer == PhoneAnswer::Reported {
             events.extend(disowned(state, Actor::Owner { user: user.id }, self.node, user, None));
         }
-        // Anyone who scans a code and thinks better of it has guessed nothing.
-        if self.answer != PhoneAnswer::Approved && !question.is_scanned {
+        // Anyone who scans a code and thinks better of it has guessed nothing, and a login is only one guess.
+        if self.answer != PhoneAnswer::Approved && !question.is_scanned && !question.is_answered_elsewhere {
             let policy = state.policy_in(question.client, question.application, user);
             match open_kind(state, question.client) {
                 None => events.push(counted(user, &policy, now_ms)),

@@ -428,7 +428,7 @@ impl Command {
             Command::AnswerQuestion(answer) => answer.required_level(),
             Command::SetWakeUp(_) => Level::SECOND,
             Command::ResetPassword(reset) => reset.required_level(),
-            Command::QueueCode(queue) => queue.asker.required_level(),
+            Command::QueueCode(queue) => queue.required_level(),
             Command::ChangeOwn(ChangeOwn {
                 change: OwnAction::AddPasskey(new),
                 ..

@@ -206,9 +206,12 @@ impl Subject<'_> {
             let id = NetworkSession::id_of(self.client.id, self.judged.facts.calling_station_id.as_deref()?);
             return Some(state.memory().network_sessions.find((user, id))?.proof.clone());
         }
-        // After an approval, only the grounds name the session.
-        let approved = grounds.sso.filter(|_| state.level().has(LevelRule::OneStrength));
-        let id = self.plan.sso().map(|it| it.session).or(approved.map(|it| it.session))?;
+        let id = match (self.plan.sso(), grounds.sso) {
+            (Some(planned), _) => planned.session,
+            // After an approval, only the grounds name the session.
+            (None, Some(approved)) if state.level().has(LevelRule::OneStrength) => approved.session,
+            (None, _) => return None,
+        };
         let own = state.step_up_session(self.client.id, user, id, self.now_ms);
         let session = own.as_ref().or(state.sso_session(user, id, self.now_ms))?;
         Some(session.usable_factors(state, self.now_ms))

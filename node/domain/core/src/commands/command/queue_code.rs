@@ -27,7 +27,7 @@ use crate::{
     },
     values::{
         ids::{CodeId, ConversationId, Fingerprint, NodeId, Revision, Sealed, TokenId, UserId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Outcome, Reason, Refusal},
         require::{is_sealed, require},
     },
@@ -65,6 +65,9 @@ pub struct QueueCode {
     /// The node that sends it.
     #[n(8)]
     pub node: NodeId,
+    /// The user's other phones, which a login asks the same question.
+    #[n(9)]
+    pub other_phones: Option<Box<[TokenId]>>,
 }
 
 /// On whose behalf a code is sent.
@@ -102,8 +105,7 @@ pub enum CodeRequester {
 }
 
 impl CodeRequester {
-    /// See [`crate::Command::required_level`].
-    pub(super) fn required_level(&self) -> Level {
+    fn required_level(&self) -> Level {
         match self {
             CodeRequester::Login { judged, .. } => judged.required_level(),
             CodeRequester::Administrator(_) => Level::FIRST,
@@ -114,6 +116,14 @@ impl CodeRequester {
 }
 
 impl QueueCode {
+    /// See [`crate::Command::required_level`].
+    pub(super) fn required_level(&self) -> Level {
+        match self.other_phones {
+            Some(_) => LevelRule::AllPhones.level().max(self.asker.required_level()),
+            None => self.asker.required_level(),
+        }
+    }
+
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         if let Some(dispatch) = state.memory().dispatches.find(&self.request) {
             return Ok(queued(dispatch.code, Vec::new()));
@@ -165,6 +175,16 @@ impl QueueCode {
             return Err(Refusal::SendLimit);
         }
         let mut events = vec![self.queue(subject.state, token, question, subject.now_ms)?];
+        if let Some(others) = &self.other_phones {
+            let is_phone = |id: &TokenId| usable.iter().any(|it| it.id == *id && it.kind == TokenKind::Push);
+            require(
+                others.len() < limits::TOKENS_PER_USER && is_phone(&token.id),
+                Field::Judgement,
+            )?;
+            // A phone may have gone out of use since the login was evaluated.
+            let (asked, others) = (token.id, others.iter().copied().filter(is_phone).collect());
+            events.push(Event::Message(MessageEvent::QuestionShared { asked, others }));
+        }
         // A machine has proven nothing yet, and a client without challenges may be unable to use its choice.
         if self.chosen && user.preferred != Some(token.id) && !subject.state.is_machine_client(judged.client) {
             events.push(Event::User(UserEvent::PreferenceNoted {
@@ -196,10 +216,10 @@ impl QueueCode {
     fn for_helpdesk(&self, state: &State, actor: &Actor, now_ms: u64) -> Result<Decided, Refusal> {
         let token = self.token(state)?;
         actor.may_help(state, Permission::IdentifyCallers, token.user)?;
-        let user = state
-            .user(token.user)
-            .filter(|_| state.identifies_caller(token, now_ms));
-        let user = user.ok_or(Refusal::NotAllowed)?;
+        if !state.identifies_caller(token, now_ms) {
+            return Err(Refusal::NotAllowed);
+        }
+        let user = state.user(token.user).ok_or(Refusal::NotAllowed)?;
         let question = (token.kind == TokenKind::Push).then(|| PhoneQuestion::about_call(user, now_ms));
         Ok(queued(self.code, vec![self.queue(state, token, question, now_ms)?]))
     }

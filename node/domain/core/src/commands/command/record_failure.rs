@@ -253,7 +253,7 @@ pub(super) fn guessed(
     let is_locked = failures >= policy.max_code_failures;
     let guesses = Guesses {
         failures: if is_locked { 0 } else { failures },
-        locked_until_ms: is_locked.then(|| now_ms.saturating_add(policy.lock_ms)),
+        locked_until_ms: is_locked.then(|| policy.lock_end_ms(now_ms)),
     };
     Event::Login(LoginEvent::GuessesCounted(user.id, kind, Some(guesses)))
 }
@@ -261,7 +261,7 @@ pub(super) fn guessed(
 /// Counts another wrong code, or locks the user if it was one too many.
 pub(crate) fn counted(user: &User, policy: &Policy, now_ms: u64) -> Event {
     let (user, failures) = (user.id, user.code_failures.saturating_add(1));
-    let until_ms = now_ms.saturating_add(policy.lock_ms);
+    let until_ms = policy.lock_end_ms(now_ms);
     match failures >= policy.max_code_failures {
         true => Event::Login(LoginEvent::UserLocked { user, until_ms }),
         false => Event::Login(LoginEvent::WrongCodeCounted { user, failures }),

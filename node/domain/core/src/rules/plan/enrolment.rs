@@ -18,14 +18,16 @@ impl Plan {
             ClientKind::Radius | ClientKind::Ldap | ClientKind::Api | ClientKind::LoginPage | ClientKind::Console => {
                 true
             }
-            ClientKind::SecondFactor => context.client.enrols_first_factor(),
-            ClientKind::ExternalMfa | ClientKind::Machine | ClientKind::Portal | ClientKind::Reset => false,
+            ClientKind::SecondFactor | ClientKind::ExternalMfa => context.client.enrols_first_factor(),
+            ClientKind::Machine | ClientKind::Portal | ClientKind::Reset => false,
         };
         if !may_enrol {
             return;
         }
         let way = self.application.enrolment;
-        let fits = || match self.kind == ClientKind::SecondFactor {
+        // Such a client has checked the password itself.
+        let is_vouched = context.client.names_user();
+        let fits = || match is_vouched {
             true => way.fits(&[&[Factor::Password][..], self.factors()].concat()),
             false => way.fits(self.factors()),
         };
@@ -52,6 +54,7 @@ impl Plan {
         let needs_invitation = had_temporary
             // A token that only the password has enrolled would not count.
             || self.required_code.is_some()
+            || self.needs_unlimited_token()
             || !state.lets_password_enrol()
             || state.is_super_admin_of_directory(user)
             || user.mapped_role.is_some()
@@ -65,7 +68,7 @@ impl Plan {
         } else {
             // Someone who only reads the mailbox must get no token.
             let is_mailed = tokens().any(|token| token.is_mailed_registration() && token.active_at(context.now_ms));
-            if is_mailed && !self.rests_on_password() {
+            if is_mailed && !is_vouched && !self.asks_for_password() {
                 return;
             }
             self.demands

@@ -105,6 +105,11 @@ impl Plan {
         })
     }
 
+    /// Entra ID gets an answer only for MFA, so a self-enrolled token is of no use there where ceilings apply.
+    pub(crate) fn needs_unlimited_token(&self) -> bool {
+        self.kind == crate::ClientKind::ExternalMfa && self.applies_ceilings
+    }
+
     /// The same for a code. One whose token was not recorded is older than ceilings.
     pub(super) fn accepts_enrolment_of_code(&self, state: &State, code: &ProvenCode) -> bool {
         self.required_code.is_none()

@@ -95,7 +95,7 @@ impl Plan {
     }
 
     /// How many codes the login must prove.
-    pub(crate) fn code_count(&self) -> usize {
+    pub fn code_count(&self) -> usize {
         let is_code = |factor: &&Factor| factor.code_kinds().is_some();
         self.factors().iter().filter(is_code).count()
     }

@@ -3,7 +3,7 @@
 use crate::{
     plan::{LoginContext, Plan, RequiredCode, Source, Waiver},
     stored::{
-        records::{ClientKind, CodeKind, CodeKinds, Strength},
+        records::{ClientKind, CodeKinds, Strength},
         state::State,
     },
     values::level::LevelRule,
@@ -22,11 +22,8 @@ impl Plan {
             return has_several;
         }
         let strength = Strength::MultiFactor;
-        let has_static_code = state
-            .tokens_of(user.id)
-            .any(|it| it.kind.code_kind() == CodeKind::Static);
         let held = match has_several && self.has_first_factor() {
-            true => self.ask_for_held_code(has_static_code),
+            true => self.ask_for_held_code(state.has_static_code(user.id)),
             false => None,
         };
         let Some(kinds) = held else {

@@ -5,7 +5,7 @@ use crate::{
     plan::{Demands, LoginContext, Plan, Refused, Source, Waiver, deadline::must_use_temporary_code, is_newcomer},
     stored::{
         configured::Factor,
-        records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Trusted, is_multi_factor},
+        records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Trusted, are_several_factors},
         state::State,
     },
     values::level::LevelRule,
@@ -43,7 +43,7 @@ impl Plan {
         if let Some(trusted) = trusted {
             self.offer_if_any_remains(Waiver::TrustedNetwork, trusted.waives);
         }
-        let has_several = is_multi_factor(self.factors(), self.is_password_checked);
+        let has_several = are_several_factors(self.factors(), self.is_password_checked);
         let is_multi_factor = match self.kind {
             ClientKind::Radius => self.offer_for_network(state, context, has_several),
             ClientKind::Machine => {

@@ -55,6 +55,19 @@ pub enum ChainFault {
     /// The chain is consistent but does not end in the expected head: its end was cut off, or all of it was rewritten.
     #[error("the chain does not end in the expected head")]
     UnexpectedHead,
+    /// The chain is consistent, but this release cannot read one of its records.
+    #[error("record {seq} is from a later release, which this version cannot read")]
+    NewerRecord {
+        /// The number of the first such record.
+        seq: u64,
+    },
+}
+
+/// What every release writes at the start of a record.
+#[derive(minicbor::Decode)]
+struct Numbered {
+    #[n(0)]
+    seq: u64,
 }
 
 /// Checks closed segments in order, then the open records, against a head known from elsewhere. Takes segments one at a
@@ -82,6 +95,7 @@ pub fn verify<'a>(
 #[derive(Debug, Clone)]
 pub struct Verifier {
     walk: Verified,
+    first_unreadable: Option<u64>,
 }
 
 impl From<Checkpoint> for Verifier {
@@ -98,7 +112,10 @@ impl Verifier {
             records: 0,
             head: base,
         };
-        Verifier { walk }
+        Verifier {
+            walk,
+            first_unreadable: None,
+        }
     }
 
     /// What has been verified so far.
@@ -132,29 +149,51 @@ impl Verifier {
         }
     }
 
-    /// Checks the next record.
+    /// Checks the next record. One that only a later release can read is hashed all the same, so that the heads tell it
+    /// from one that was changed.
     ///
     /// # Errors
-    /// It cannot be read or is out of order.
+    /// It has no number, or another one.
     pub fn record(&mut self, bytes: &[u8]) -> Result<(), ChainFault> {
         let seq = self.walk.next_seq();
-        match AuditRecord::from_bytes(bytes) {
-            Ok(record) if record.seq == seq => {
-                self.walk.records += 1;
-                self.walk.head = next_head(&self.walk.head, bytes);
-                Ok(())
-            }
-            Ok(_) | Err(_) => Err(ChainFault::MisplacedRecord { seq }),
+        let found = AuditRecord::from_bytes(bytes).map(|record| record.seq).or_else(|_| {
+            self.first_unreadable.get_or_insert(seq);
+            minicbor::decode::<Numbered>(bytes).map(|record| record.seq)
+        });
+        if found.ok() != Some(seq) {
+            return Err(ChainFault::MisplacedRecord { seq });
         }
+        self.walk.records += 1;
+        self.walk.head = next_head(&self.walk.head, bytes);
+        Ok(())
     }
 
-    /// What was verified, if it ends in this head.
+    /// What was verified, if it ends in this head and all of it could be read.
     ///
     /// # Errors
-    /// [`ChainFault::UnexpectedHead`].
+    /// [`ChainFault::UnexpectedHead`] or [`ChainFault::NewerRecord`].
     pub fn finish(self, expected_head: Head) -> Result<Verified, ChainFault> {
-        (self.walk.head == expected_head)
-            .then_some(self.walk)
-            .ok_or(ChainFault::UnexpectedHead)
+        if self.walk.head != expected_head {
+            return Err(ChainFault::UnexpectedHead);
+        }
+        match self.first_unreadable {
+            Some(seq) => Err(ChainFault::NewerRecord { seq }),
+            None => Ok(self.walk),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_record_of_a_later_release_is_neither_valid_nor_tampered_with() {
+        // Number 0, time 1, and an entry of the kind 9999.
+        let record: Arc<[u8]> = Arc::from(*b"\x83\x00\x01\x82\x19\x27\x0f\x80");
+        let check = |head| verify(Checkpoint::default(), Vec::<Segment>::new(), [&record], head);
+        let head = next_head(&Checkpoint::default().head, &record);
+        assert_eq!(check(head), Err(ChainFault::NewerRecord { seq: 0 }));
+        assert_eq!(check([0; 32]), Err(ChainFault::UnexpectedHead));
     }
 }

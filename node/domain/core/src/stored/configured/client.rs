@@ -454,8 +454,7 @@ impl Behavior for ClientId {
             settings.ldap.is_none() || neighbours.all(|other| other.id == self),
             Field::Networks,
         )?;
-        let mut networks = settings.radius_networks().iter();
-        Refusal::LimitReached.unless(networks.all(|network| state.networks().has_room(network, self)))
+        Refusal::LimitReached.unless(state.crowded_network(settings, self).is_none())
     }
 
     fn other_referrers(self, state: &State) -> Referrers<'_> {

@@ -26,6 +26,10 @@ pub enum MessageEvent {
         counts: Box<[SendCount]>,
         entry: SendEntry,
     },
+    /// The question that one phone was just asked is put to these phones too. That is no further message.
+    QuestionShared { asked: TokenId, others: Box<[TokenId]> },
+    /// Another phone has answered the question of these phones.
+    QuestionClosed(Box<[TokenId]>),
     /// A login with this token has used its advance code, or made it unnecessary.
     AdvanceCodeSpent(TokenId),
     /// The gateways reported the result of a message.
@@ -73,6 +77,15 @@ impl MessageEvent {
                 state.note_strain(dispatch.user, dispatch.token);
                 state.append_audit(Entry::CodeQueued(entry.clone()));
             }
+            Self::QuestionShared { asked, others } => {
+                let Some(code) = state.sent_code(*asked).cloned() else {
+                    return;
+                };
+                for phone in others {
+                    state.memory_mut().put_sent_code(*phone, SentCode::clone(&code));
+                }
+            }
+            Self::QuestionClosed(phones) => phones.iter().for_each(|it| state.memory_mut().close_question(*it)),
             Self::AdvanceCodeSpent(token) => state.drop_advance_code(*token),
             Self::MessageReported {
                 request,

@@ -103,6 +103,9 @@ impl Federation {
     }
 
     pub(crate) fn required_level(&self) -> Level {
+        if self.enrol_first_factor && matches!(self.protocol, Protocol::Entra(_)) {
+            return LevelRule::EnrolmentAtExternalMfa.level();
+        }
         if self.is_second_factor_only() || self.enrol_first_factor {
             return LevelRule::SecondFactorOnly.level();
         }
@@ -145,7 +148,7 @@ impl Federation {
                 msg::choose_application_with_code(),
             );
         }
-        if self.enrol_first_factor && !self.is_second_factor_only() {
+        if self.enrol_first_factor && !client.names_user() {
             found.add(
                 at("enrol_first_factor"),
                 msg::is_for_another_protocol(),

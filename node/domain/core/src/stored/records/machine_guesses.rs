@@ -40,6 +40,16 @@ impl User {
         of_some.max(self.guess_lock_at(ClientKind::Machine, now_ms))
     }
 
+    /// The end of each of the user's locks.
+    pub(crate) fn lock_ends_ms(&self, now_ms: u64) -> impl Iterator<Item = u64> {
+        let kinds = [ClientKind::LoginPage, ClientKind::Ldap, ClientKind::Machine];
+        let of_kinds = kinds
+            .into_iter()
+            .filter_map(move |kind| self.guess_lock_at(kind, now_ms));
+        let of_machines = self.locks_at_machines(now_ms).map(|it| it.until_ms);
+        self.locked_until_ms.into_iter().chain(of_kinds).chain(of_machines)
+    }
+
     fn locks_at_machines(&self, now_ms: u64) -> impl Iterator<Item = &MachineGuesses> {
         self.counts_at_machines()
             .filter(move |it| it.is_locked && now_ms < it.until_ms)

@@ -61,6 +61,7 @@ mod user;
 pub(crate) use self::approval::Proven;
 pub(crate) use self::console::host_of;
 pub(crate) use self::group::GroupSet;
+pub(crate) use self::role::are_several_factors;
 pub use self::{
     access::{ApiToken, JoinToken},
     actor::Actor,
@@ -105,7 +106,7 @@ pub use self::{
     reset::{Reset, ResetAddress, ResetClaim, ResetStage},
     restrictions::{KeptRestrictions, Restrictions},
     retention::Retention,
-    role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},
+    role::{MappedRole, Mfa, Role, RoleRule, Trust},
     rollout::{Deadline, DeadlineNotes, DeadlineWarning, Rollout, Wave},
     sent::{Channel, Dispatch, Report, SentCode, StartedLogin},
     session::{SessionOffer, SessionRecord, SpentForm},

@@ -114,6 +114,11 @@ impl Cidr {
         address.is_ipv4() == self.address.is_ipv4() && Self::covering(address, self.prefix) == *self
     }
 
+    /// Whether all of the other range is in this one.
+    pub fn covers(&self, other: &Self) -> bool {
+        self.prefix <= other.prefix && self.contains(other.address)
+    }
+
     /// Whether a decoded range is one that [`Cidr::new`] could have made.
     pub(crate) fn is_valid(&self) -> bool {
         Self::new(self.address, self.prefix) == Ok(*self)

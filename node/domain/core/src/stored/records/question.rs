@@ -43,6 +43,9 @@ pub struct PhoneQuestion {
     /// The machine that has caused it, if that has limits of its own.
     #[n(8)]
     pub machine: Option<crate::machine::MachineId>,
+    /// Whether another of the user's phones was asked too, and has answered first. This one can still report the login.
+    #[cbor(n(9), skip_if = "crate::values::codec::is_false")]
+    pub is_answered_elsewhere: bool,
 }
 
 /// A phone's answer to a question.
@@ -89,6 +92,7 @@ impl PhoneQuestion {
             answer: None,
             is_scanned: false,
             machine: None,
+            is_answered_elsewhere: false,
         }
     }
 
@@ -104,6 +108,7 @@ impl PhoneQuestion {
             answer: None,
             is_scanned: true,
             machine: None,
+            is_answered_elsewhere: false,
         }
     }
 
@@ -144,6 +149,7 @@ impl PhoneQuestion {
             answer: None,
             is_scanned: false,
             machine: None,
+            is_answered_elsewhere: false,
         }
     }
 }

@@ -196,8 +196,8 @@ impl User {
     }
 }
 
-/// Whether these are more than one factor. A password that the client has checked counts.
-pub fn is_multi_factor(factors: &[Factor], client_checks_password: bool) -> bool {
+/// Whether these are more than one factor, of whatever kinds. A password that the client has checked counts.
+pub(crate) fn are_several_factors(factors: &[Factor], client_checks_password: bool) -> bool {
     let here = factors
         .iter()
         .filter(|factor| !(client_checks_password && **factor == Factor::Password));

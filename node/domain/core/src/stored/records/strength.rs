@@ -5,8 +5,11 @@ use minicbor::{Decode, Encode};
 use crate::{
     federation::MfaRating,
     stored::{
-        configured::{Application, Client},
-        records::{CodeKind, CodeKinds, CodeMethod, Proof, ProvenCode, Purpose, Standing, Token, TokenKind},
+        configured::{Application, Client, Factor},
+        records::{
+            CodeKind, CodeKinds, CodeMethod, Proof, ProvenCode, Purpose, Standing, Token, TokenKind,
+            are_several_factors,
+        },
         state::State,
     },
     values::{
@@ -69,6 +72,31 @@ impl Strength {
             .into_iter()
             .find(is_reached);
         reached.unwrap_or(Self::SingleFactor)
+    }
+
+    /// The most that a login with these factors can prove. A password that the client has checked counts.
+    pub fn highest_of(factors: &[Factor], client_checks_password: bool) -> Self {
+        let strongest = |kinds: CodeKinds| ProvenCode {
+            kinds: kinds
+                .iter()
+                .max_by_key(|kind| Self::of_kind(*kind))
+                .into_iter()
+                .collect(),
+            ..ProvenCode::default()
+        };
+        let codes = Vec::from_iter(factors.iter().filter_map(|factor| factor.code_kinds()));
+        let has_password = client_checks_password || factors.contains(&Factor::Password);
+        // A code that may also be of another kind is no promise that a passkey is used.
+        let is_passkey = codes == [CodeKinds::PASSKEY];
+        if !is_passkey && !are_several_factors(factors, client_checks_password) {
+            return Self::SingleFactor;
+        }
+        let proof = Proof {
+            has_password,
+            codes: codes.into_iter().map(strongest).collect(),
+            ..Proof::default()
+        };
+        Self::of(&proof, None, LevelRule::MfaByKinds.level())
     }
 
     /// The most that a code of this kind proves together with a password.

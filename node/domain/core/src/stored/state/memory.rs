@@ -416,9 +416,14 @@ impl Memory {
     /// Replaces the token's previous code, and counts the message.
     pub fn queue(&mut self, code: SentCode, dispatch: Dispatch, counts: &[SendCount], now_ms: u64) {
         self.put_dispatch(code.request, dispatch, now_ms);
-        let expires_ms = code.expires_ms.saturating_add(limits::SENT_CODE_MEMORY_MS);
-        self.sent_codes.insert(dispatch.token, Arc::new(code), expires_ms);
+        self.put_sent_code(dispatch.token, code);
         self.count(counts, now_ms);
+    }
+
+    /// Makes this the token's only code or question.
+    pub fn put_sent_code(&mut self, token: TokenId, code: SentCode) {
+        let expires_ms = code.expires_ms.saturating_add(limits::SENT_CODE_MEMORY_MS);
+        self.sent_codes.insert(token, Arc::new(code), expires_ms);
     }
 
     /// Adds one to each of these counters, which last until midnight.
@@ -441,6 +446,14 @@ impl Memory {
         let sent = self.sent_codes.find_mut(&token).map(Arc::make_mut);
         if let Some(question) = sent.and_then(|sent| sent.question.as_mut()) {
             question.answer = Some(answer);
+        }
+    }
+
+    /// Notes that another phone has answered this one's question.
+    pub fn close_question(&mut self, token: TokenId) {
+        let sent = self.sent_codes.find_mut(&token).map(Arc::make_mut);
+        if let Some(question) = sent.and_then(|sent| sent.question.as_mut()) {
+            question.is_answered_elsewhere = true;
         }
     }
 

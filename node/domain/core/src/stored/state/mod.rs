@@ -22,6 +22,7 @@ mod image;
 mod invitations;
 mod isolations;
 mod kept_restrictions;
+mod locks;
 mod machines;
 mod mapped_groups;
 mod memory;
@@ -266,6 +267,12 @@ impl State {
         ids.filter_map(|id| self.token(*id))
     }
 
+    /// Whether the user has a static code, which is the same kind of factor as a password.
+    pub(crate) fn has_static_code(&self, user: UserId) -> bool {
+        self.tokens_of(user)
+            .any(|it| it.kind.code_kind() == crate::CodeKind::Static)
+    }
+
     /// Tokens in stock, in the order of their IDs, starting after `after`.
     pub fn stock_after(&self, after: Option<TokenId>) -> impl Iterator<Item = &Arc<Token>> + '_ {
         let start = after.map_or(Bound::Unbounded, Bound::Excluded);
@@ -465,10 +472,21 @@ impl State {
         let is_over = sent.expires_ms <= now_ms || asked.is_void(self, token.user);
         match asked.answer {
             Some(PhoneAnswer::Denied | PhoneAnswer::WrongNumber | PhoneAnswer::Reported) => Some(PhoneVerdict::No),
-            _ if is_over => Some(PhoneVerdict::Nothing),
+            _ if is_over || asked.is_answered_elsewhere => Some(PhoneVerdict::Nothing),
             Some(PhoneAnswer::Approved) => Some(PhoneVerdict::Yes),
             None => None,
         }
+    }
+
+    /// Whether another phone has answered this phone's question, and this one can still report the login as fraud.
+    pub fn may_still_report(&self, phone: &Token, now_ms: u64) -> bool {
+        let Some(sent) = self.sent_code(phone.id).filter(|sent| now_ms < sent.expires_ms) else {
+            return false;
+        };
+        let is_open = |it: &crate::PhoneQuestion| it.answer.is_none() && !it.is_void(self, phone.user);
+        sent.question
+            .as_ref()
+            .is_some_and(|it| it.is_answered_elsewhere && is_open(it))
     }
 
     /// The status of a request to send a code, while it is remembered.
@@ -573,8 +591,14 @@ impl State {
         &self.stores
     }
 
-    pub(crate) fn networks(&self) -> &Networks {
-        &self.networks
+    /// A network of these settings that has no room for another RADIUS client.
+    pub fn crowded_network<'a>(
+        &self,
+        settings: &'a crate::ClientSettings,
+        client: ClientId,
+    ) -> Option<&'a crate::Cidr> {
+        let mut networks = settings.radius_networks().iter();
+        networks.find(|network| !self.networks.has_room(network, client))
     }
 
     /// Whether a user has to wait after wrong passwords from a source that is not a client.

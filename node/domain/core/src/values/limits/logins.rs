@@ -63,6 +63,9 @@ pub const KEPT_BYTES: usize = 112;
 /// Bytes of a challenge's text: one Reply-Message (RFC 2865, section 5.18).
 pub const PROMPT_BYTES: usize = 253;
 
+/// How much of a phone's name a menu shows, so that several fit into a prompt.
+pub const MENU_NAME_BYTES: usize = 32;
+
 /// RADIUS clients of one device type that users are told by name. More are a fleet, whose names mean nothing to users.
 pub const DEVICES_NAMED: usize = 3;
 

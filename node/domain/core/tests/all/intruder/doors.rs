@@ -80,7 +80,7 @@ impl Door {
     }
 
     /// The settings of its client.
-    pub fn settings(&self, dice: &mut Dice) -> String {
+    pub fn settings(&self, dice: &mut Dice, level: quorate_core::Level) -> String {
         let methods = Vec::from_iter(self.methods.iter().map(|it| it.into_str())).join(",");
         let web = format!("{PAGES} portal=home {}", dice.pick(&["", "sso=yes", "sso=yes"]));
         match self.shape {
@@ -100,6 +100,9 @@ impl Door {
             Shape::WebApplication => format!("{web} return=https://{}.example.com/back", self.name),
             Shape::OpenIdConnect => format!("{web} protocol=oidc devices=yes offline=86400s"),
             Shape::Saml => format!("{web} protocol=saml key=saml"),
+            Shape::Entra if level.has(quorate_core::LevelRule::EnrolmentAtExternalMfa) => {
+                format!("{PAGES} portal=home protocol=entra {}", dice.pick(&FIRST_FACTOR))
+            }
             Shape::Entra => format!("{PAGES} portal=home protocol=entra"),
             Shape::Duo => format!("{web} protocol=duo {}", dice.pick(&FIRST_FACTOR)),
             Shape::SamlSubject => format!(

@@ -30,7 +30,7 @@ pub fn check_first_door(site: &Site) -> Result<(), String> {
         Shape::MigrationUpstream => one_thing_enrols_only_where_allowed(site, Password),
         Shape::Ldap | Shape::Proxy => relayed_logins_are_listed_and_guarded(site, door),
         Shape::OpenIdConnect | Shape::Saml => super::step_up::check(site),
-        Shape::Duo | Shape::SamlSubject => super::second_factor::check(site, door),
+        Shape::Entra | Shape::Duo | Shape::SamlSubject => super::second_factor::check(site, door),
         _ => Ok(()),
     }
 }

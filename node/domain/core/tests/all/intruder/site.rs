@@ -254,7 +254,10 @@ impl Site {
                 .pick(&["", "", "trusted=10.0.0.0/8:code", "trusted=10.0.0.0/8:password"]),
             false => "",
         };
-        let (settings, required) = (door.settings(&mut self.dice), self.dice.pick(&["", "required=staff"]));
+        let (settings, required) = (
+            door.settings(&mut self.dice, self.world.state.level()),
+            self.dice.pick(&["", "required=staff"]),
+        );
         self.run(format!(
             "admin create-client {name} application={name} labels={name} {settings} {trusted} {required}"
         ));

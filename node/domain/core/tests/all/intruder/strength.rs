@@ -108,6 +108,8 @@ pub fn check_agreement(site: &mut Site) -> Result<(), String> {
         site.run("admin create-token own user=victim kind=hotp self-enrolled=yes");
         site.tokens.push(Held::new("own", CodeKind::Hotp, Some(Password)));
     }
+    // `explain` leaves out the tokens whose codes no message gateway sends.
+    site.run("admin create-gateway post channels=email|sms|voice");
     site.trust_browsers();
     let user = Intruder::new(site, everything());
     for door in &site.layout.doors {

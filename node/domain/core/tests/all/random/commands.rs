@@ -242,6 +242,7 @@ impl Dice<'_> {
             verifier: Sealed::from(vec![1; self.roll(16) as usize]),
             prefix: self.maybe(|dice| dice.digest(2)),
             chosen: self.roll(2) == 0,
+            other_phones: None,
             node,
         })
     }

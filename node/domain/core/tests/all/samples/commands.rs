@@ -187,6 +187,7 @@ pub fn commands() -> Vec<Command> {
             verifier: Sealed::from(vec![15; 6]),
             prefix: Some([16; 16]),
             chosen: true,
+            other_phones: None,
             node,
         }),
         Command::ReportMessage(ReportMessage {

@@ -65,6 +65,7 @@ impl World {
             verifier: number(self.codes_made).into(),
             prefix: None,
             chosen: false,
+            other_phones: None,
             node: NodeId(1),
         }));
         match self.state.dispatch(request).map(|first| first.token == token) {
@@ -106,7 +107,7 @@ impl World {
             self.phone(&Words::parse(&format!("{name} {said}")));
         }
         let says = hear.says(&self.state);
-        self.say(match says {
+        self.say(match says.as_ref().map(|it| it.verdict) {
             Some(PhoneVerdict::Yes) => "hear phone: yes",
             Some(PhoneVerdict::No) => "hear phone: no",
             Some(PhoneVerdict::Nothing) => "hear phone: nothing any more",

@@ -80,6 +80,7 @@ impl World {
             verifier: new.verifier,
             prefix: words.key("prefix").map(digest).or(new.prefix),
             chosen: false,
+            other_phones: None,
             node: words.node(),
         });
         let outcome = self.apply(&command);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use quorate_api::configuration::{Configuration, PlanConfiguration};
 use quorate_api::limits::CLIENT_BATCH_MAX;
 use quorate_api::{self as api, ClientBatch, ClientSettings, FieldProblem};
-use quorate_app::Edit;
+use quorate_app::{Edit, FieldErrors};
 use quorate_core::{Actor, Client, ClientId, ClientLabels, State};
 use quorate_message::msg;
 use serde_json::{Value, json};
@@ -65,25 +65,42 @@ fn selected(site: &Site, batch: &ClientBatch) -> Result<BTreeMap<ClientId, Arc<C
 
 /// An existing client is listed as it is, so that the others keep their positions in the paths of mistakes.
 fn create(planner: &mut Planner, clients: &[ClientSettings]) -> Result<Vec<FieldProblem>, Failure> {
-    let mut entries = Vec::new();
-    for client in clients {
+    let (mut entries, mut mistakes) = (Vec::new(), Vec::new());
+    for (place, client) in clients.iter().enumerate() {
         let name = client.name.as_deref().unwrap_or_default();
         let existing = CLIENTS.show(&planner.site, name)?;
-        if existing.is_some() {
+        if existing.is_some() && has_addresses_of(&planner.site, name, client) {
             planner.warn(name, &msg::existing_client_unchanged());
+        } else if existing.is_some() {
+            let (problem, hint) = (
+                msg::existing_client_has_other_address(),
+                msg::rename_row_or_change_client(),
+            );
+            mistakes.push(FieldProblem::new(format!("client[{place}].networks"), problem, hint));
         }
         entries.push(existing.unwrap_or_else(|| json!(client)));
     }
     let mut configuration = Configuration::default();
     configuration.0.insert(CLIENTS.key().to_owned(), Value::Array(entries));
-    let mistakes = planner.run(PlanConfiguration {
+    mistakes.extend(planner.run(PlanConfiguration {
         configuration,
         prune: false,
-    })?;
+    })?);
     for name in Vec::from_iter(planner.generated.iter().map(|it| it.entry.name.clone())) {
         planner.warn(&name, &msg::secret_will_be_generated());
     }
     Ok(mistakes)
+}
+
+/// Otherwise the row is another device, which would get no answers.
+fn has_addresses_of(site: &Site, name: &str, row: &ClientSettings) -> bool {
+    let Ok(existing) = site.administrator.configured.find::<ClientId>(name) else {
+        return false;
+    };
+    let networks = FieldErrors::default().read_networks("networks", row.networks.as_deref().unwrap_or_default());
+    networks
+        .iter()
+        .all(|wanted| existing.networks.iter().any(|own| own.covers(wanted)))
 }
 
 /// Sharing an address is allowed, but in a list of devices it is usually a row that was copied.

@@ -1,6 +1,9 @@
 //! JSON values, addressed by the paths that errors use: `when.networks[0]`.
 
+use std::borrow::Cow;
+
 use quorate_api::configuration::stored_secret;
+use quorate_message::times;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
@@ -58,9 +61,22 @@ pub(super) fn set_if_absent(root: &mut Value, path: &str, value: impl Into<Value
     }
 }
 
-/// Parses an entry as the body of a request.
+/// Parses an entry as the body of a request. A text can stand for the number of a duration or a date.
 pub(super) fn parse<T: DeserializeOwned>(entry: &Value) -> Result<T, Failure> {
-    serde_path_to_error::deserialize(entry).map_err(|error| call::shape_problem(error.path(), error.inner()))
+    let mut entry = Cow::Borrowed(entry);
+    loop {
+        let error = match serde_path_to_error::deserialize(&*entry) {
+            Ok(parsed) => return Ok(parsed),
+            Err(error) => error,
+        };
+        // Only a text that was refused is read, because the keys of some tables are the operator's own.
+        let path = error.path().to_string();
+        let text = entry.pointer(&pointer(&path)).and_then(Value::as_str);
+        match text.and_then(|text| times::setting(last(&path), text)) {
+            Some(number) => set(entry.to_mut(), &path, number),
+            None => return Err(call::shape_problem(error.path(), error.inner())),
+        }
+    }
 }
 
 /// Removes and parses a field that the request itself does not have.

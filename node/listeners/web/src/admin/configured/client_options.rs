@@ -174,11 +174,15 @@ pub(super) fn read_machines(asked: Option<MachineSettings>, edit: &mut Edit<Clie
     set(&mut options.allows_without_code, asked.allow_without_code);
 }
 
-/// The core refuses this too, but cannot name the other client.
-pub(super) fn check_ldap_networks(state: &State, edit: &mut Edit<ClientId>) {
-    let own = edit.previous().map(|client| client.id);
+/// The core refuses these too, but cannot name the network or the other client.
+pub(super) fn check_networks(state: &State, edit: &mut Edit<ClientId>) {
+    let own = edit.id;
     let Draft { settings, errors } = &mut edit.draft;
-    let mut others = state.clients().filter(|other| Some(other.id) != own);
+    if let Some(network) = state.crowded_network(settings, own) {
+        let problem = msg::network_has_most_clients(network, quorate_core::limits::CLIENTS_PER_NETWORK);
+        errors.add("networks", problem, msg::use_one_client_for_devices());
+    }
+    let mut others = state.clients().filter(|other| other.id != own);
     if settings.ldap.is_some()
         && let Some(other) = others.find(|other| settings.shares_ldap_network_with(other))
     {

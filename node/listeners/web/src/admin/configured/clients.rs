@@ -46,7 +46,7 @@ impl Served for Client {
         client_options::read_machines(asked.machines.take(), edit);
         client_isolation::read(site, asked.isolation.take(), edit);
         read_settings(site, asked, &mut edit.draft);
-        client_options::check_ldap_networks(&site.replica.state(), edit);
+        client_options::check_networks(&site.replica.state(), edit);
         saml::check_entity_id(&site.replica.state(), edit);
         let Some(was_of_api) = edit.previous().map(|client| client.is_of_api()) else {
             let is_of_api = api.unwrap_or_default() || edit.draft.settings.has_login_page();
@@ -175,6 +175,13 @@ pub(crate) async fn rotate_secret(call: Call<RotateSecret>) -> Answer<ShownClien
     let objects = call.site.administrator.configured.with_options(options);
     let client = call.object::<ClientId>()?;
     let is_duo = client.duo().is_some();
+    if call.body.new_client_id && !is_duo {
+        return Err(Failure::field(
+            "new_client_id",
+            msg::is_for_another_protocol(),
+            msg::omit_field(),
+        ));
+    }
     if is_duo || client.oidc().is_some() {
         let mut edit = Edit::of(call.actor, client, call.expected);
         match is_duo {

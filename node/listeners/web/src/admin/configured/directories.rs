@@ -77,7 +77,7 @@ impl Served for Directory {
             settings,
             controllers: controllers
                 .map(|(controller, well, said)| ControllerState {
-                    certificate_expires_ms: certificates.get(&controller).copied(),
+                    certificate_expires_ms: certificates.get(&controller).map(|(at_ms, _)| *at_ms),
                     controller,
                     well,
                     said: said.to_string(),

@@ -30,6 +30,9 @@ pub(super) fn rotate_secret(site: &Site, asked: &RotateSecret, edit: &mut Edit<C
     let secret = site.administrator.configured.generate_duo_secret(edit);
     if let Some(Protocol::Duo(duo)) = edit.draft.settings.federation.as_mut().map(|it| &mut it.protocol) {
         duo.secret = Some(secret);
+        if asked.new_client_id {
+            duo.client_id = site.administrator.configured.draw_duo_client_id();
+        }
     }
 }
 

@@ -2,8 +2,7 @@
 
 use quorate_app::lists::factors_of;
 use quorate_core::{
-    Actor, Application, Client, ClientId, CodeKind, CodeKinds, Factor, Mfa, Permission, Role, RuleAction, State, User,
-    is_multi_factor,
+    Actor, Application, Client, ClientId, CodeKind, Mfa, Permission, Role, RuleAction, State, Strength, User,
 };
 use quorate_message::utc;
 use strum::IntoEnumIterator;
@@ -65,8 +64,7 @@ fn grace_periods(application: &Application, now_ms: u64) -> Found {
 }
 
 fn single_factor(application: &Application, client_checks_password: bool) -> Found {
-    let is_passkey = application.factors[..] == [Factor::Code(CodeKinds::of(&[CodeKind::Passkey]))];
-    match is_passkey || is_multi_factor(&application.factors, client_checks_password) {
+    match Strength::highest_of(&application.factors, client_checks_password) > Strength::SingleFactor {
         true => Vec::new(),
         false => vec![("Application with one factor", application.name.to_string())],
     }

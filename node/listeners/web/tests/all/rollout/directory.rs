@@ -139,6 +139,7 @@ fn entry(employee: &Employee) -> Person {
             dn: format!("cn={},o=a", employee.group),
             unique_id: String::new(),
             only_restricts: false,
+            second_id: None,
         }],
         active: true,
         other_names: Vec::new(),

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 use quorate_api::Client;
 use quorate_core::{
-    Application, ApplicationId, ApplicationSettings, ClientId, CodeKind, CodeKinds, Enrolment, Factor, State,
-    is_multi_factor,
+    Application, ApplicationId, ApplicationSettings, ClientId, CodeKind, CodeKinds, Enrolment, Factor, State, Strength,
 };
 use quorate_web::api_factor;
 use serde_json::{Value, json};
@@ -104,7 +103,8 @@ pub(super) fn question(visit: &Visit, client: Option<&Client>, request: &Value) 
         .is_some_and(|it| request["application"] == it.application && (checks_password || !it.modes.passcode_only));
     let is_own = client.and_then(|it| state.client_kind(it.id.parse().ok()?));
     let is_own = is_own.is_some_and(|kind| kind.controls_accounts());
-    if is_unchanged || is_own || has_two_factors(application, checks_password) {
+    let is_mfa = Strength::highest_of(&application.factors, checks_password) > Strength::SingleFactor;
+    if is_unchanged || is_own || is_mfa {
         return None;
     }
     let sentence = t("With the application {name}, users can log in with a single factor. Nothing was saved yet.");
@@ -112,12 +112,6 @@ pub(super) fn question(visit: &Visit, client: Option<&Client>, request: &Value) 
         "Choose an application with two factors, or confirm that one is enough.",
     ));
     Some(Html::of(Question(notice)))
-}
-
-/// A passkey is two factors by itself, because its device verifies the user.
-fn has_two_factors(application: &ApplicationSettings, client_checks_password: bool) -> bool {
-    *application.factors == [Factor::Code(CodeKinds::of(&[CodeKind::Passkey]))]
-        || is_multi_factor(&application.factors, client_checks_password)
 }
 
 /// The client that is being changed or duplicated.

@@ -366,6 +366,7 @@ fn entra() -> Vec<Field> {
         Field::line("entra.tenant_id", t("Tenant ID")).required(),
         Field::line("entra.app_id", t("Application ID in Entra")).required(),
         Field::line("entra.authority", t("Sign-in URL")).initially(&*EntraSettings::default().authority),
+        first_factor(),
     ]
 }
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_api::{CodedMessage, Endpoint, Problem, ReplyRule};
 use quorate_app::limits::IMPORT_LIFETIME;
 use quorate_import::formats::{Outcome as RowOutcome, RowReport};
-use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan};
+use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan, Warning};
 use quorate_message::Message;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use tokio::sync::{OwnedSemaphorePermit, watch};
@@ -54,6 +54,8 @@ pub(super) struct Summary {
     /// The codes of these texts. Earlier releases send only the texts.
     #[serde(default)]
     pub(super) coded: Vec<CodedMessage>,
+    #[serde(default)]
+    pub(super) warnings: Vec<Warning>,
 }
 
 /// A row of the dry run.
@@ -123,6 +125,7 @@ impl Job {
             addresses_omitted: plan.omitted.addresses,
             notes: report.notes.iter().map(Message::to_string).collect(),
             coded: report.notes.iter().filter_map(CodedMessage::of).collect(),
+            warnings: plan.warnings(),
         };
         self.state
             .send_modify(|state| (state.stage, state.summary, state.lines) = (Stage::Waiting, summary, lines));

@@ -4,7 +4,7 @@ use quorate_core::limits::IMPORT_ROWS;
 use quorate_core::{Channel, PasswordRules};
 use quorate_import::formats::{Format, ImportError, Options};
 use quorate_import::limits::KEY_FILE_BYTES;
-use quorate_import::{Plan, password_rules, unmarked};
+use quorate_import::{Choices, Plan, password_rules, unmarked};
 use quorate_ui::protect;
 use strum::IntoEnumIterator;
 
@@ -110,7 +110,11 @@ fn plan(browser: &Browser, rules: &PasswordRules, now_ms: u64) -> Result<Plan, M
     let chosen = channels()
         .into_iter()
         .filter(|one| browser.form.all("channels").any(|name| name == one.0));
-    let plan = Plan::new(import, rules, &Vec::from_iter(chosen.map(|one| one.2)), now_ms);
+    let choices = Choices {
+        channels: chosen.map(|one| one.2).collect(),
+        ..Choices::default()
+    };
+    let plan = Plan::new(import, rules, &choices, now_ms);
     if plan.rows.len() > IMPORT_ROWS {
         let why = t("An import is limited to {most} users and tokens in total. Split the file.");
         return Err(("file", why.with("most", IMPORT_ROWS)));

@@ -1,6 +1,6 @@
 //! The page of one import, at each of its stages.
 
-use quorate_import::{ImportResult, Phase};
+use quorate_import::{ImportResult, Phase, Warning};
 use quorate_ui::trouble;
 
 use super::job::{Line, Stage, Summary, Verdict};
@@ -89,8 +89,20 @@ fn decision(address: &str, summary: &Summary) -> Card {
     Card::new(t("Dry run"))
         .lead(t("Format: {format}. Nothing has changed yet.").with("format", format))
         .part(verdict)
+        .part(warnings(&summary.warnings))
         .part(Html::all(notes.chain(omitted).map(|note| note.within("muted"))))
         .part(Html::all(apply).and(discard).within("row"))
+}
+
+fn warnings(all: &[Warning]) -> Html {
+    let notice = |warning: &Warning| {
+        let mut subjects = Vec::from_iter(warning.subjects.iter().map(|it| it.text()));
+        if let more @ 1.. = warning.rows - subjects.len() as u64 {
+            subjects.push(t("{n} more row|{n} more rows").with("n", more));
+        }
+        Notice::warning(quorate_message::Message::from(&warning.message).text()).part(Text::Joined(subjects, ", "))
+    };
+    Html::all(all.iter().map(notice))
 }
 
 fn lines(visit: &Visit, Snapshot { summary, lines, .. }: Snapshot, from: usize) -> Card {
@@ -153,5 +165,5 @@ fn finished(result: &ImportResult) -> Html {
         let rows = result.first_left_out.iter().map(|(name, why)| cells![name, why]);
         card = card.part(Table::new([t("Not imported"), t("Details")], rows));
     }
-    verdict.html().and(card)
+    verdict.html().and(warnings(&result.warnings)).and(card)
 }

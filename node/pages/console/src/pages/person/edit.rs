@@ -199,6 +199,8 @@ fn details(visit: &Visit, user: &User) -> Vec<Field> {
         None => vec![
             Field::line("name", t("User name")).required(),
             Field::line("display_name", t("Display name")).if_empty(""),
+            Field::line("mail", t("New email address"))
+                .hint(t("Invitations go there, but no codes. An open invitation ends.")),
         ],
     };
     let deadline = t("Until then, the user can log in without a token to applications that allow it.");

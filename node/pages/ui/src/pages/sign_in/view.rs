@@ -395,7 +395,8 @@ fn choice((channel, address): &(Option<Channel>, Box<str>), is_link: bool) -> Te
         Some(Channel::Email) if is_link => t("Send a link to {address}"),
         Some(Channel::Sms | Channel::Email) => t("Send a code to {address}"),
         Some(Channel::Voice) => t("Call {address}"),
-        None => t("Send a push request"),
+        None if address.is_empty() => t("Send a push request"),
+        None => t("Send a push request to “{address}”"),
     };
     label.with("address", address)
 }
