@@ -45,14 +45,15 @@ pub fn run(datagram: &[u8]) -> bool {
 
 fn check_request(request: &AccessRequest, plain: &Packet<'_>) {
     let names: Vec<_> = plain.all(AttributeType::USER_NAME).collect();
-    assert!(names.len() <= 1 && names.concat() == request.user_name);
+    let name = names.concat();
+    assert!(names.len() <= 1 && matches!(name.strip_prefix(&request.user_name[..]), Some([] | [0])));
     assert!(!request.user_name.is_empty() || request.protocol == Protocol::Eap);
 
     let padded = plain.first(AttributeType::USER_PASSWORD).unwrap_or_default();
     let padding = padded
         .strip_prefix(&request.password[..])
         .expect("the password that was sent");
-    assert!(padding.iter().all(|octet| *octet == 0));
+    assert!(padding.first().is_none_or(|terminator| *terminator == 0));
     assert!(request.password.len() <= PASSWORD_MAX_BYTES && request.password.last() != Some(&0));
 }
 

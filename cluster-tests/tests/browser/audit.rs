@@ -52,6 +52,7 @@ fn evidence(stage: &mut Stage) -> Result<()> {
     stage.steps();
     stage.menu("Reports", "Evidence for auditors")?;
     stage.took(1)?;
+    stage.choose("Format", "tar")?;
     let file = crate::lists::download(stage, "Download the evidence")?;
     let period = format!("Period: from {} 00:00:00", stage.value("First day")?);
     assert!(

@@ -30,7 +30,8 @@ async function load(address, options) {
 async function saveUntouched(kind, filled) {
   const form = (await load(`/${kind}/new`)).querySelector(".form");
   const body = new URLSearchParams(new FormData(form));
-  for (const [name, value] of Object.entries({ ...filled, name: "plain", untested: "1", confirm_within_ms: "" })) {
+  const answers = { untested: "1", allow_weaker: "1", confirm_within_ms: "" };
+  for (const [name, value] of Object.entries({ ...filled, name: "plain", ...answers })) {
     body.set(name, value);
   }
   const answer = await load(form.getAttribute("action"), { method: "post", body });

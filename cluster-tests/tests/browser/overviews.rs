@@ -34,7 +34,9 @@ fn menu(stage: &mut Stage) -> Result<()> {
             .as_f64()
             .is_some_and(|px| 0.0 < px && px <= 800.0)
     );
-    stage.menu("Directories", "RADIUS upstreams")?;
+    stage.open("/directories")?;
+    stage.click("More")?;
+    stage.click("RADIUS upstreams")?;
     assert_eq!(
         stage.texts(":is(#section, #menu) [aria-current]")?,
         ["RADIUS upstreams", "Directories"]

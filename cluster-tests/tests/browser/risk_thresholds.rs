@@ -42,7 +42,10 @@ fn choose(stage: &mut Stage) -> Result<()> {
 
     stage.fill("Lowest score for Low", "20")?;
     stage.see("Save thresholds")?;
-    stage.choose("The user has no token for a step-up", "Allow without a step-up")?;
+    stage.choose(
+        "The user has no token for the extra factor",
+        "Allow without the extra factor",
+    )?;
     stage.click("Preview impact")?;
     stage.see("if enforced")?;
     ensure!(totals(stage)? == ["19", "9", "0", "3"]);
@@ -82,12 +85,12 @@ fn create(stage: &Stage) -> Result<()> {
     stage.click("Risk analysis")?;
     stage.choose("Risk policy", "everyday")?;
     stage.click("Save")?;
-    stage.see("No login is stepped up.")?;
+    stage.see("No login needs an extra factor.")?;
     stage.lacks("Require step 3")?;
-    stage.click("Require step 1 in a step-up")?;
-    stage.pick("Step-up factor 1", "any", "Any code")?;
+    stage.click("Require step 1 in unusual logins")?;
+    stage.pick("Extra factor 1", "any", "Any code")?;
     stage.click("Save")?;
-    stage.gone("No login is stepped up.")?;
+    stage.gone("No login needs an extra factor.")?;
     stage.cluster.converged()?;
     ensure!(api.get("/api/v1/applications/handbook")?["risk_factors"] == json!([["password"], ["code"]]));
     stage.inspect("application-risk")

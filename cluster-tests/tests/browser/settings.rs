@@ -93,9 +93,9 @@ fn first_login(stage: &Stage, name: &str, address: &str) -> Result<()> {
     let mut user = stage.person(&format!("tester-of-{name}"))?;
     stage.sign_in("admin")?;
     stage.click("Add a client")?;
+    stage.click("Fortinet FortiGate")?;
     stage.fill("Name", name)?;
     stage.fill("Addresses", address)?;
-    stage.choose("Device preset", "Fortinet FortiGate")?;
     stage.click("Add")?;
     stage.see("config user radius")?;
     stage.see(&format!("Waiting for the first request from {address}"))?;
@@ -141,12 +141,15 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     stage.see(&format!("{application}: Any code"))?;
     stage.picture("rule-trial")?;
     stage.click("Apply")?;
+    // This rule removes the password, which takes two more steps.
+    stage.click("Allow these weaker logins")?;
+    stage.click("Apply")?;
     stage.see("The change is in effect.")?;
     ensure!(stage.radius(name, &user.code())?, "the rule is not in force");
     stage.inspect("pending-change")?;
     stage.click("Confirm")?;
     stage.see("was confirmed.")?;
-    ensure!(stage.steps() == 5);
+    ensure!(stage.steps() == 5 + 2);
 
     stage.open(&format!("/rules?filter={name}"))?;
     stage.click("rule-")?;

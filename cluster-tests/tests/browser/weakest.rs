@@ -1,6 +1,6 @@
 //! The weakest ways in, and the warnings about changes that weaken them.
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use cluster_tests::{Person, limits, users, wait};
 use serde_json::json;
 
@@ -21,7 +21,7 @@ fn weakened(stage: &mut Stage) -> Result<()> {
         api.post("/api/v1/applications", &json!({"name": name, "factors": factors}))?;
     }
     let client = json!({"name": "remote-vpn", "networks": ["192.0.2.77"], "application": "remote"});
-    api.post("/api/v1/clients", &client)?;
+    let created = api.post("/api/v1/clients", &client)?;
     stage.cluster.converged()?;
     stage.open_as("admin", "/clients/remote-vpn")?;
     stage.choose("Application", "kiosk")?;
@@ -29,16 +29,16 @@ fn weakened(stage: &mut Stage) -> Result<()> {
     stage.see("This would open")?;
     stage.inspect("weakest-preview")?;
     stage.click("Save")?;
-    stage.click("Allow logins with a single factor")?;
-    stage.click("Save")?;
     // Administrators need two factors, so they lose access to this client.
     stage.click("Lock out these users")?;
     stage.click("Save")?;
-    stage.see("This change opened a weaker way into remote-vpn. An attacker needs only: Password.")?;
-    stage.inspect("weakest-saved")?;
+    stage.inspect("weakest-question")?;
+    ensure!(api.get("/api/v1/clients/remote-vpn")?["revision"] == created["client"]["revision"]);
+    stage.click("Allow these weaker logins")?;
+    stage.click("Save")?;
+    stage.see("Saved.")?;
 
-    stage.click("Show the weakest ways in")?;
-    stage.lacks("This change opened")?;
+    stage.open("/weakest")?;
     stage.inspect("weakest")?;
     stage.choose("Client", "remote-vpn")?;
     stage.choose("Role", "User")?;
@@ -51,5 +51,17 @@ fn weakened(stage: &mut Stage) -> Result<()> {
         stage.see("A single credential is enough for")
     })?;
     stage.inspect("weakest-dashboard")?;
+    end_exception(stage)?;
+    ensure!(api.get("/api/v1/applications/kiosk")?["factors"] == json!([["password"], ["code"]]));
     api.ask("DELETE", "/api/v1/clients/remote-vpn", None).map(drop)
+}
+
+fn end_exception(stage: &Stage) -> Result<()> {
+    stage.open("/exceptions")?;
+    stage.see("Application with one factor")?;
+    stage.inspect("exceptions")?;
+    stage.click_in("remote-vpn", "End")?;
+    stage.see("Require a code at all clients of the application kiosk?")?;
+    stage.click("Yes, continue")?;
+    stage.see("The exception has ended.")
 }

@@ -5,7 +5,7 @@ use std::{any::TypeId, collections::BTreeSet, ffi::OsString};
 use clap::{Arg, Command};
 use quorate_cli::{booleans::is_boolean, lists::with_commas, pem_file::PemFile};
 
-use super::{command, headings::HEADINGS, tests::parse};
+use super::{command, help::headings::HEADINGS, tests::parse};
 
 /// Calls `check` for every command that the help shows, and fails with everything that it reports.
 fn check_commands(check: impl Fn(&str, &Command) -> Vec<String>) {
@@ -77,7 +77,7 @@ fn every_duration_option_takes_units() {
         let mut errors = ["90s", "10m", "7d"]
             .into_iter()
             .filter_map(|value| rejection(option, value));
-        let is_shared = rejection(option, "1w").is_some_and(|error| error.contains("90s, 10m or 7d"));
+        let is_shared = rejection(option, "1 parsec").is_some_and(|error| error.contains("90s, 10m or 7d"));
         let other = (!is_shared).then(|| "has a parser of its own".to_owned());
         errors.find(|error| !is_explained(error)).or(other)
     });

@@ -11,7 +11,7 @@ mod convention_tests;
 mod demo;
 mod doctor;
 mod gateway_presets;
-mod headings;
+mod help;
 mod key;
 mod limits;
 mod local;
@@ -41,7 +41,7 @@ use crate::config::{Config, ConfigError};
     version,
     propagate_version = true,
     arg_required_else_help = true,
-    max_term_width = headings::WIDTH,
+    max_term_width = help::headings::WIDTH,
     after_help = "\
 Try it on this machine, with nothing else to install:
   quorate demo
@@ -53,8 +53,7 @@ Create a cluster, then add a second node:
   quorate status
 
 Set up logins for a VPN gateway:
-  quorate application create vpn --factor password --factor code
-  quorate client create gate-1 --network 192.0.2.1 --application vpn
+  quorate client create gate-1 --network 192.0.2.1
   quorate user create alice
   quorate token create alice
   quorate token verify TOKEN           # with the first code from the app
@@ -123,15 +122,16 @@ pub fn main() -> ExitCode {
     }
 }
 
-/// All commands and options, as they are parsed and as the help shows them.
+/// All commands and options.
 fn command() -> clap::Command {
-    headings::group(booleans::with_optional_values(Cli::command()))
+    booleans::with_optional_values(Cli::command())
 }
 
 fn parse(words: &[OsString]) -> Result<Cli, clap::Error> {
     let root = command();
     let words = lists::with_commas(&root, words);
-    Cli::from_arg_matches_mut(&mut booleans::parse(root, &words)?).map_err(|error| error.format(&mut command()))
+    let mut matches = booleans::parse(root, &words).map_err(|error| help::instead_of(error, command(), &words))?;
+    Cli::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command()))
 }
 
 fn perform(command: Command, context: &Context) -> Done {

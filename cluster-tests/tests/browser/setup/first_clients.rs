@@ -49,9 +49,9 @@ impl Wifi {
 
     /// Starts at the form.
     pub fn add(stage: &Stage, node: &Node, preset: &str) -> Result<Self> {
+        stage.click(preset)?;
         stage.fill("Name", "wifi")?;
         stage.fill("Addresses", Self::CONTROLLER)?;
-        stage.choose("Device preset", preset)?;
         stage.click("Add")?;
         stage.see("as in alice,123456")?;
         ensure!(
@@ -136,7 +136,7 @@ impl WebApps {
 }
 
 fn start_adding(stage: &Stage, protocol: &str, name: &str) -> Result<()> {
-    stage.open("/clients/new")?;
+    stage.open("/clients/add")?;
     stage.click(protocol)?;
     stage.fill("Name", name)
 }
@@ -144,6 +144,9 @@ fn start_adding(stage: &Stage, protocol: &str, name: &str) -> Result<()> {
 pub fn add_reset_profile(stage: &Stage) -> Result<()> {
     stage.open("/reset-profiles/new")?;
     stage.fill("Name", "staff")?;
+    stage.click("Add")?;
+    // The helpdesk can give a temporary code to someone who reads the user's mailbox.
+    stage.click("Allow these weaker logins")?;
     stage.click("Add")?;
     stage.see("Public addresses")
 }

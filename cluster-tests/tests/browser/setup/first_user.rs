@@ -26,7 +26,7 @@ pub fn by_email(stage: &Stage, machines: &Cluster, mailbox: &Server) -> Result<(
     for node in &machines.nodes {
         stage.see(&node.radius.to_string())?;
     }
-    stage.open(&format!("https://localhost:{}/clients/new", node.https.port()))?;
+    stage.open(&format!("https://localhost:{}/clients/add", node.https.port()))?;
     let wifi = Wifi::add(stage, node, "Other Wi-Fi controller")?;
     let web = WebApps::add(stage, node, portal)?;
     add_reset_profile(stage)?;

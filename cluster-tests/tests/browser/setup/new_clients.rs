@@ -22,7 +22,15 @@ pub fn after_init(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     let link = node.json(&["console", "link", ADMINISTRATOR, "--json"])?;
     stage.open(link["url"].as_str().context("no link")?)?;
     stage.see("Add a client")?;
-    let steps = [all_or_nothing, wifi, inner_methods, every_form, single_factor, warnings];
+    let steps = [
+        all_or_nothing,
+        wifi,
+        inner_methods,
+        every_form,
+        named_products,
+        single_factor,
+        warnings,
+    ];
     let results = steps.map(|step| step(stage, node).with_context(|| stage.text().unwrap_or_default()));
     let failures = Vec::from_iter(results.into_iter().filter_map(Result::err));
     ensure!(failures.is_empty(), "{failures:#?}");
@@ -36,17 +44,21 @@ fn stored(node: &Node, path: &str) -> Result<Value> {
 fn all_or_nothing(stage: &Stage, node: &Node) -> Result<()> {
     let before = stored(node, "configuration")?;
     stage.click("Add a client")?;
+    stage.inspect("client-catalogue")?;
+    stage.fill("Which product do you want to connect?", "wifi")?;
+    stage.gone("Gitea")?;
+    stage.click("Aruba Instant")?;
     stage.see("In Quorate, an application is the list of factors")?;
     ensure!(stage.texts("[name=application] option")? == ["Password and code (new): Password → Any code"]);
     stage.fill("Name", "wifi")?;
     stage.fill("Addresses", "not an address")?;
-    stage.choose("Device preset", "Aruba Instant")?;
     stage.inspect("client-new")?;
     stage.click("Add")?;
     stage.see("Nothing was changed")?;
     stage.fill("Addresses", "192.0.2.1")?;
     stage.click("Preview impact")?;
     stage.see("No users would be locked out")?;
+    stage.click("More settings")?;
     stage.click("Authentication methods")?;
     stage.fill("Server name of a new TLS profile", "not a name")?;
     stage.click("Add")?;
@@ -119,10 +131,10 @@ fn every_form(stage: &Stage, node: &Node) -> Result<()> {
         ),
         ("LDAP", None, &[("Addresses", "192.0.2.2")][..], &device),
         ("Windows or AD FS", None, &[][..], &device),
-        ("RADIUS or API", Some("Uses the API"), &[][..], &device),
+        ("Other RADIUS device or API", Some("Uses the API"), &[][..], &device),
     ] {
         let name = tab.to_lowercase().replace(' ', "-");
-        stage.open("/clients/new")?;
+        stage.open("/clients/add")?;
         stage.click(tab)?;
         stage.fill("Name", &name)?;
         click.map(|label| stage.click(label)).transpose()?;
@@ -151,6 +163,25 @@ fn every_form(stage: &Stage, node: &Node) -> Result<()> {
     Ok(())
 }
 
+/// The administrator does not know the protocols.
+fn named_products(stage: &Stage, node: &Node) -> Result<()> {
+    let callback = [("Redirect URIs", "https://git.example.org/user/oauth2/quorate/callback")];
+    for (product, fields, protocol) in [("Gitea", &callback[..], "oidc"), ("Microsoft 365", &[], "saml")] {
+        stage.open("/")?;
+        stage.steps();
+        stage.click("Add a client")?;
+        stage.click(product)?;
+        stage.fill("Name", protocol.repeat(2).as_str())?;
+        fields.iter().try_for_each(|(label, text)| stage.fill(label, text))?;
+        stage.inspect(&format!("client-product-{protocol}"))?;
+        stage.click("Add")?;
+        stage.see(&format!("Instructions in the manual: {product}"))?;
+        stage.took(5)?;
+        ensure!(stored(node, &format!("clients/{}", protocol.repeat(2)))?[protocol].is_object());
+    }
+    Ok(())
+}
+
 fn single_factor(stage: &Stage, node: &Node) -> Result<()> {
     node.api().add_application("kiosk", &["password"])?;
     stage.open("/clients/new")?;
@@ -158,10 +189,10 @@ fn single_factor(stage: &Stage, node: &Node) -> Result<()> {
     stage.fill("Addresses", "192.0.2.3")?;
     stage.choose("Application", "kiosk: Password")?;
     stage.click("Add")?;
-    stage.see("users can log in with a single factor")?;
+    stage.see("This would open 1 weaker way in")?;
     stage.inspect("client-single-factor")?;
     ensure!(node.api().status("GET", "/api/v1/clients/kiosk")? == 404);
-    stage.click("Allow logins with a single factor")?;
+    stage.click("Allow these weaker logins")?;
     stage.click("Add")?;
     stage.see("Shared secret (shown only once)")?;
     stage.open("/clients/kiosk")?;

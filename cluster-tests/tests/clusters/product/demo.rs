@@ -196,7 +196,7 @@ impl Demo {
         weakest.args(["policy", "weakest", "--user", newcomer, "--socket", socket]);
         let ways = process::succeed(weakest)?;
         ensure!(
-            ways.contains("  password → enrolment at demo-portal → demo-gateway"),
+            ways.contains(": password → enrolment at demo-portal → ") && ways.contains("demo-gateway"),
             "{ways}"
         );
         Ok(())

@@ -37,7 +37,6 @@ mod recover;
 mod replicas;
 pub mod resilience;
 mod restart_turn;
-mod rollout_advice;
 mod sick_line;
 mod single_use;
 pub mod specimen;

@@ -178,7 +178,7 @@ fn text(node: &Node) -> Result<()> {
     run(node, "application create web --factor password --factor code")?;
     run(node, "geo-profile create alps --allow DE")?;
     for (line, wanted) in [
-        ("user add una --no-password", "quorate invitation link una"),
+        ("user add una --no-password", "quorate invitation send una"),
         ("token create una --no-qr", "user una"),
         ("client create shop --api --application web", "application web"),
         ("client list", "shop API web"),

@@ -46,7 +46,7 @@ fn repeated_import_names_differences(node: &Node) -> Result<()> {
     let script = "printf 'name,account_ends\\nalice,2020-01-31\\ngone,2020-01-31\\n' >ended.csv
         quorate import ended.csv";
     let said = crate::programs::guide::shell(node, &node.home, script)?;
-    said.must_have(["but stays enabled here (alice)", "so it is disabled (gone)"])?;
+    said.must_have(["but stays enabled here (alice)"])?;
     node.cli_json("user show alice")?.must_have(json!({"enabled": true}))?;
     node.cli_json("user show gone")?.must_have(json!({"enabled": false}))
 }

@@ -47,6 +47,7 @@ pub mod recover_clients;
 mod reminders;
 mod replies;
 pub mod role_mappings;
+mod rollout_advice;
 mod scopes;
 pub mod sent_codes;
 mod sick_clock;

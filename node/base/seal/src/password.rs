@@ -117,6 +117,12 @@ impl PasswordVerifier {
         right & !password.is_empty()
     }
 
+    /// Whether this is the Argon2id hash of an empty text, which no password matches.
+    #[must_use]
+    pub fn is_of_empty_text(&self, memory: &mut HashMemory) -> bool {
+        self.matches_input(b"", memory)
+    }
+
     fn matches_input(&self, input: &[u8], memory: &mut HashMemory) -> bool {
         let computed = hash(self.params, input, &self.salt, memory);
         constant_time_eq(&*computed, &*self.hash)

@@ -39,7 +39,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-pub use commands::{Command, audit::export as audit_files, status};
+pub use commands::{Command, audit::export as audit_files, status, weakest};
 use quorate_api::{AuditVerification, JournalPage};
 
 use self::{
@@ -48,6 +48,9 @@ use self::{
     exit::{Done, Failure, OrFail},
     output::Format,
 };
+
+/// The note in the help of a command `create` whose result cannot be undone automatically.
+pub const PERMANENT_CREATION: &str = "--confirm-within does not apply to this command: what it creates is not undone.";
 
 /// The options that all commands share.
 #[derive(Debug, Clone)]

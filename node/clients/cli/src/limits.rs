@@ -62,3 +62,6 @@ pub const GUESSED_NAMES: usize = 1_000;
 /// From this share of time spent waiting for a resource, it is named as the one that a starved node lacks. An idle
 /// machine stays below 1 %.
 pub const PRESSURE_PERCENT: u8 = 10;
+
+/// The clients that `policy weakest` names for one cause: about one line.
+pub const CLIENTS_OF_CAUSE: usize = 8;

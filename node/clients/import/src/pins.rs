@@ -22,7 +22,7 @@ pub(crate) fn settle(import: &mut Import, as_passwords: bool) {
         };
         checked += 1;
         rows::remove_note(&mut import.report, row, &msg::pin_may_be_lost());
-        if verifier.matches(b"", &mut memory) {
+        if verifier.is_of_empty_text(&mut memory) {
             continue;
         }
         // The PIN of a token that is out of use may be known to whoever has that token.

@@ -23,7 +23,7 @@ use quorate_api::{
     UNCONFIRMED_HEADER, UNHEARD_HEADER, WEAKENED_HEADER, limits as contract,
 };
 use quorate_app::federation::ApiAccess;
-use quorate_app::{AdminError, Stored, inherit_capture, watch_lockouts, watch_weakening};
+use quorate_app::{AdminError, Stored, WeakeningPolicy, inherit_capture, watch_lockouts, watch_weakening};
 use quorate_core::{Actor, Configured, Revision, Token, User};
 use quorate_message::{Message, msg};
 use serde::Serialize;
@@ -301,7 +301,7 @@ impl<C: Unparsed> Handler<C> {
 
     /// Runs the handler to its end, even if the client disconnects, so that no work is left half done. For
     /// `warnings`, see [`with_warnings`].
-    async fn run(&self, call: C, warnings: Option<(Site, Option<Actor>)>) -> Result<Response, Failure> {
+    async fn run(&self, call: C, warnings: Option<(Site, Option<Watcher>)>) -> Result<Response, Failure> {
         let mut running = (self.start)(call)?;
         if let Some((site, watcher)) = warnings {
             running = with_warnings(running, site, watcher);
@@ -313,10 +313,13 @@ impl<C: Unparsed> Handler<C> {
     }
 }
 
+/// Who wants to know which ways in a change weakens.
+type Watcher = (Actor, WeakeningPolicy);
+
 /// Makes a handler's reply warn of lockouts, and tell a `watcher` which ways in are weaker.
-fn with_warnings(running: Running, site: Site, watcher: Option<Actor>) -> Running {
+fn with_warnings(running: Running, site: Site, watcher: Option<Watcher>) -> Running {
     let running: Running = match watcher {
-        Some(actor) => Box::pin(report_weakening(running, site.clone(), actor)),
+        Some(watcher) => Box::pin(report_weakening(running, site.clone(), watcher)),
         None => running,
     };
     Box::pin(report_lockouts(running, site))
@@ -328,9 +331,15 @@ async fn report_lockouts(running: Running, site: Site) -> Answer<Response> {
     Ok(answer?.locked_out(found.and_then(|found| lockouts::header(&site.replica.state(), &found))))
 }
 
-/// Adds the ways in that a handler has weakened to its reply.
-async fn report_weakening(running: Running, site: Site, actor: Actor) -> Answer<Response> {
-    let (answer, weakened) = watch_weakening(running).await;
+/// Adds the ways in that a handler has weakened to its reply, or those that it would weaken to its refusal.
+async fn report_weakening(running: Running, site: Site, (actor, policy): Watcher) -> Answer<Response> {
+    let (mut answer, weakened) = watch_weakening(policy, running).await;
+    if let (Err(failure), Some(ways)) = (&mut answer, &weakened)
+        && failure.problem.kind == ProblemKind::WouldLockOut
+    {
+        let shown = weakest::shape(&site.replica.state(), actor, ways, 0, 0);
+        failure.problem.lockouts.get_or_insert_default().weakened = Some(shown);
+    }
     Ok(Reply {
         weakened: weakened.and_then(|ways| weakest::header(&site.replica.state(), actor, &ways)),
         ..answer?
@@ -345,8 +354,14 @@ pub(crate) async fn run(
     request: Request,
 ) -> Response {
     let actor = request.extensions().get::<Actor>().copied();
-    let is_watched = request.headers().contains_key(WEAKENED_HEADER);
-    let watcher = actor.filter(|_| is_watched);
+    let policy = match request.extensions().get::<WeakeningPolicy>() {
+        Some(of_console) => Some(*of_console),
+        None => request
+            .headers()
+            .contains_key(WEAKENED_HEADER)
+            .then_some(WeakeningPolicy::Warn),
+    };
+    let watcher = actor.zip(policy);
     let is_change = !is_preview(&request);
     let answer = async {
         let call = read_call(request, site.clone(), actor, needs).await?;

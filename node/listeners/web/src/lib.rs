@@ -51,6 +51,7 @@ pub use admin::audit::shape::record as audit_record;
 pub use admin::backups::body_of_chunks;
 pub use admin::configured::applications::api_factor;
 pub use admin::configured::directories::DEFAULT_SYNC_EVERY_S;
+pub use admin::configured::usual_application::{Usage, offered_applications};
 pub use admin::machines::machine_of_login;
 pub use admin::policy::shape as shown_policy;
 pub use health::ExtraCheck;

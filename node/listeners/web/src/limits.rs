@@ -176,3 +176,9 @@ pub const MISTAKES: usize = 100;
 
 /// How long the response to a change waits for the holders of read leases: an election and two leases.
 pub const LEASE_HOLDERS: Duration = Duration::from_secs(5);
+
+/// The days of the audit log in which the uses of exceptions are counted: long enough for monthly jobs.
+pub(crate) const EXCEPTION_USES_DAYS: u64 = 30;
+
+/// How long that count may take. The list of exceptions is then shown without it.
+pub(crate) const EXCEPTION_USES_WAIT: Duration = Duration::from_secs(5);

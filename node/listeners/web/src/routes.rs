@@ -215,6 +215,7 @@ fn administrators() -> Table {
         .at(ReadConfiguration, SHOW_POLICY, policy::show)
         .at(ManagePolicy, CHANGE_POLICY, policy::change)
         .at(ReadConfiguration, LIST_WEAKEST_WAYS, weakest::list)
+        .at(ReadConfiguration, LIST_EXCEPTIONS, crate::admin::exceptions::list)
         .at(ReadUsers, SHOW_OWN_ACCESS, roles::own_access)
         .at(ReadConfiguration, LIST_ROLES, roles::list)
         .at(ManagePolicy, CHANGE_ROLE, roles::change)

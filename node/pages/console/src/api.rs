@@ -9,6 +9,7 @@ use quorate_api::endpoint::ROOT;
 use quorate_api::{
     Endpoint, IsolatedNode, Method, Page, ProblemKind, UNHEARD_HEADER, WEAKENED_HEADER, limits::PAGE_MAX,
 };
+use quorate_app::WeakeningPolicy;
 use quorate_core::{Actor, Role};
 use quorate_ui::Refused;
 use quorate_ui::browser::Values;
@@ -36,6 +37,8 @@ struct Untyped<'a> {
     path: String,
     query: Values,
     revision: Option<u64>,
+    /// None if the visitor has confirmed the weaker ways in already.
+    weakening: Option<WeakeningPolicy>,
 }
 
 impl<'a, Req, Res> Call<'a, Req, Res> {
@@ -55,6 +58,7 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
             path: format!("{ROOT}{}", endpoint.path),
             query: Values::default(),
             revision: None,
+            weakening: Some(WeakeningPolicy::Warn),
         };
         Self {
             untyped,
@@ -74,7 +78,7 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
         self
     }
 
-    /// Takes from the visitor's form which revision it showed, and whether users may be locked out.
+    /// Takes from the visitor's form which revision it showed, and whether it confirms lockouts and weaker logins.
     pub(crate) fn on_form_terms(self) -> Self {
         match self.untyped.visit {
             Some(visit) => self.on_terms_of(&visit.form),
@@ -84,12 +88,36 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
 
     pub(crate) fn on_terms_of(mut self, form: &Values) -> Self {
         self.untyped.revision = form.get("revision").parse().ok();
+        self.untyped.weakening = (!form.has("allow_weaker")).then_some(WeakeningPolicy::Refuse);
         self.query("allow_lockout", form.get("allow_lockout"))
+    }
+
+    /// Changes nothing, and answers with whom the change would lock out and what it would weaken.
+    pub(crate) fn previewed(mut self) -> Self {
+        self.untyped.weakening = Some(WeakeningPolicy::Warn);
+        self.query("allow_lockout", "").query("preview", 1)
     }
 
     /// Calls an endpoint that answers with a file.
     pub(crate) async fn file(self) -> Result<Body, Refused> {
         self.untyped.call(&Value::Null).await
+    }
+}
+
+impl<'a> Call<'a, Value, Value> {
+    /// The request that the API has named for ending an exception.
+    pub(crate) fn ending(visit: &'a Visit, end: &quorate_api::ExceptionEnd) -> Self {
+        let mut untyped = Call::new(visit, quorate_api::endpoints::LIST_EXCEPTIONS).untyped;
+        untyped.method = if end.method == "POST" {
+            Method::Post
+        } else {
+            Method::Patch
+        };
+        untyped.path = format!("{ROOT}{}", end.path);
+        Self {
+            untyped,
+            types: PhantomData,
+        }
     }
 }
 
@@ -155,14 +183,16 @@ impl Untyped<'_> {
 
     async fn call(&self, body: &Value) -> Result<Body, Refused> {
         let revision = self.revision.map_or("*".into(), |revision| format!("\"{revision}\""));
-        let request = Request::builder()
+        let mut request = Request::builder()
             .method(self.method.as_str())
             .uri(self.query.at(&self.path))
             .header(header::CONTENT_TYPE, "application/json")
-            .header(WEAKENED_HEADER, "1")
             .header(header::IF_MATCH, revision)
             .body(Body::from(body.to_string()))
             .map_err(|_| ProblemKind::Malformed)?;
+        if let Some(policy) = self.weakening {
+            request.extensions_mut().insert(policy);
+        }
         let response = self.console.api.call(self.actor, request).await;
         let response = response.map_err(Refused)?;
         let weakened = response.headers().get(WEAKENED_HEADER);

@@ -89,8 +89,11 @@ pub(crate) const TRIAL: Duration = Duration::from_secs(20);
 /// The same while the rule is being typed.
 pub(crate) const LIVE_TRIAL: Duration = Duration::from_secs(2);
 
-/// Ways in on one page: those of about a dozen clients.
-pub(crate) const WAYS_PER_PAGE: u64 = 100;
+/// The clients and roles that are listed under one cause. The export has all of them.
+pub(crate) const INSTANCES_OF_CAUSE: usize = 250;
+
+/// The exceptions of one kind that their page lists. The export has all of them.
+pub(crate) const EXCEPTIONS_OF_KIND: usize = 50;
 
 /// Affected users on the page of a risk policy: few enough to keep its settings within reach.
 pub(crate) const RISK_USERS_SHOWN: usize = 10;

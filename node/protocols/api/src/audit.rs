@@ -142,6 +142,19 @@ pub struct EvidenceQuery {
     pub since_ms: u64,
     /// The first moment after the period, in milliseconds since 1970.
     pub until_ms: u64,
+    /// The kind of archive. Default: `tar`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, param(inline))]
+    pub format: Option<EvidenceFormat>,
+}
+
+/// The kind of archive that holds the evidence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+#[serde(rename_all = "lowercase")]
+pub enum EvidenceFormat {
+    Tar,
+    Zip,
 }
 
 /// What to compare the chain with.

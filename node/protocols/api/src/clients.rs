@@ -214,7 +214,8 @@ pub struct ClientSettings {
     pub code_length: Option<u8>,
     /// Default: `true`.
     pub require_message_authenticator: Option<bool>,
-    /// ID or name of the application.
+    /// ID or name of the application. A request that creates one client can omit it, and gets an application that asks
+    /// for a password and a code. That is created if there is none.
     pub application: Option<String>,
     /// Creates the client's application in the same change. Cannot be combined with `application`.
     pub new_application: Option<Box<ApplicationSettings>>,

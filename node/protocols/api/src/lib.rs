@@ -46,6 +46,7 @@ pub mod directories;
 pub mod drain;
 pub mod endpoint;
 pub mod endpoints;
+mod exceptions;
 pub mod exports;
 pub mod federation;
 pub mod gateways;
@@ -111,8 +112,8 @@ pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
 pub use attestation_sources::{AttestationSource, AttestationSourceSettings};
 pub use audit::{
-    AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, EvidenceQuery,
-    HeadSignature, IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,
+    AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, EvidenceFormat,
+    EvidenceQuery, HeadSignature, IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,
 };
 pub use authority::{AuthorityStatus, CertifiedNode, CertifyNode, FinishAuthority, NodeCertificate};
 pub use backups::{BackupStatus, Binary};
@@ -141,6 +142,7 @@ pub use directories::{
 };
 pub use drain::{DrainStage, DrainStatus};
 pub use endpoint::{Endpoint, Method, Nothing};
+pub use exceptions::{Exception, ExceptionEnd, ExceptionKind, ExceptionOwner, Exceptions};
 pub use exports::{ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers};
 pub use federation::{AttributePreview, AttributeRule, DuoSettings, EntraSettings, OidcSettings, SamlSettings};
 pub use gateways::{Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};
@@ -218,7 +220,10 @@ pub use vitals::{
     ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, FullListener, NodeTolerance, NodeVitals,
     Pressure, RecentFailure, Resilience, Tolerance, Vitals,
 };
-pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
+pub use weakest::{
+    RemovedDeadline, WEAKENED_HEADER, WayAction, WayCause, WayFix, WayIn, WayInstance, WaySetting, WayStep, WayThing,
+    WaysIn, WaysInQuery,
+};
 
 /// Passes the endpoints of every kind of configured object to `visitor`.
 fn visit_kinds(visitor: &mut impl endpoints::Visitor) {

@@ -83,3 +83,39 @@ pub struct RolloutQuery {
     /// `true`: only users whom no email reaches.
     pub unreachable: Option<bool>,
 }
+
+impl crate::Application {
+    /// The request that gives a group, or everyone else, this deadline and keeps the others. An application that asks
+    /// only for a password will also ask for a code, and its users without a deadline keep logging in as they do.
+    pub fn with_deadline(&self, group: Option<&str>, until_ms: u64) -> crate::ApplicationSettings {
+        use crate::Way::{Code, Password};
+        let is_password_only = self.factors == [[Password]];
+        let mut request = crate::ApplicationSettings {
+            factors: is_password_only.then(|| vec![vec![Password], vec![Code]]),
+            ..Default::default()
+        };
+        match group {
+            Some(group) => {
+                request.waves = self.without_deadline(Some(group)).waves;
+                let group = group.to_owned();
+                request.waves.get_or_insert_default().push(Wave { group, until_ms });
+                request.others_wait = is_password_only.then_some(true);
+            }
+            None => (request.passthru_until_ms, request.others_wait) = (Some(until_ms), Some(false)),
+        }
+        request
+    }
+
+    /// The request that removes a group's deadline and keeps the others. Without a group, everyone else needs a token.
+    pub fn without_deadline(&self, group: Option<&str>) -> crate::ApplicationSettings {
+        let is_kept = |wave: &&Wave| group.is_none_or(|group| wave.group.to_lowercase() != group.to_lowercase());
+        let mut request = crate::ApplicationSettings {
+            waves: Some(self.waves.iter().filter(is_kept).cloned().collect()),
+            ..Default::default()
+        };
+        if group.is_none() {
+            (request.passthru_until_ms, request.rollout_emails) = (Some(0), Some(self.rollout_emails));
+        }
+        request
+    }
+}

@@ -8,7 +8,7 @@ use crate::{Role, Strength};
 ///
 /// A request that has it, with any value, asks the node to check its changes to the configuration. If they make a way
 /// in weaker, or the check is incomplete, the response has the header too: [`WaysIn`] as JSON, with only the weakest
-/// way.
+/// way and the first cause.
 pub const WEAKENED_HEADER: &str = "quorate-weakened";
 
 /// Which ways in to list.
@@ -44,6 +44,53 @@ pub struct WaysIn {
     pub single_factor: u64,
     /// How many users were not examined, because the search reached its limit. There may be weaker ways in as them.
     pub unexamined_users: u64,
+    /// All found ways by their cause, whatever `limit` and `offset` are. Those with a single factor come first, ranked by
+    /// the users whom they expose.
+    #[serde(default)]
+    pub causes: Vec<WayCause>,
+    /// How many causes there are. A header lists only the first.
+    #[serde(default)]
+    pub total_causes: u64,
+    /// The enrolment deadlines that a change removes, so that their users have longer.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub removed_deadlines: Vec<RemovedDeadline>,
+}
+
+/// The ways in that need the same things, take the same steps before the client, and have the same fix.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct WayCause {
+    /// The way that works for the most users.
+    pub widest: WayIn,
+    /// The users whom it exposes. Those of each role are counted at the client where they are most.
+    pub users: u64,
+    /// How many clients it opens.
+    pub clients: u64,
+    /// How many ways it has: one for each client and role.
+    pub total: u64,
+    /// Up to 1,000 of them, those with the most users first. Empty in a header.
+    pub instances: Vec<WayInstance>,
+}
+
+/// A client and a role at which a cause applies.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct WayInstance {
+    pub client: String,
+    pub role: Role,
+    pub users: u64,
+}
+
+/// An enrolment deadline that a change removes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct RemovedDeadline {
+    pub application: String,
+    /// Absent for the deadline of everyone else.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+    /// In ms since 1970.
+    pub until_ms: u64,
 }
 
 /// A set of things that opens a client for some users of a role. For those users, no part of the set is enough.

@@ -23,8 +23,11 @@ pub async fn check(api: &Api) -> Finding {
 fn finding(found: &WaysIn) -> Finding {
     match (found.ways.iter().find(|way| way.single_factor), found.unexamined_users) {
         (Some(way), users) => {
-            let count = counted(found.single_factor, "way");
-            let text = format!("a single factor is enough for {count} to log in, such as {}", way.chain);
+            let first = found
+                .causes
+                .first()
+                .map_or(way.chain.clone(), quorate_cli::weakest::summary);
+            let text = format!("a single factor is enough for {first}");
             let rest = (users > 0).then(|| format!("; the search skipped {}", counted(users, "user")));
             warning(checks::WAYS_IN, format!("{text}{}", rest.unwrap_or_default()), ADVICE)
         }

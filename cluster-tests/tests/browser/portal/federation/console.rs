@@ -182,7 +182,7 @@ fn oauth_client(portal: &Portal, admin: &Browser) -> Result<()> {
 }
 
 fn start_adding(admin: &Browser, protocol: &str, name: &str) -> Result<()> {
-    open(admin, "/clients/new", protocol)?;
+    open(admin, "/clients/add", protocol)?;
     admin.fill("Name", name)?;
     admin.choose("Application", APPLICATION)?;
     admin.choose("Portal", "register")

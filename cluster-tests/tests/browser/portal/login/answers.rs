@@ -162,7 +162,7 @@ pub fn refusals(portal: &mut Portal) -> Result<()> {
 
 pub fn console(portal: &mut Portal) -> Result<()> {
     portal.open_at(0, "/sign-in")?;
-    portal.open_as("admin", "/clients/new")?;
+    portal.open_as("admin", "/clients/add")?;
     portal.click("Login page")?;
     portal.fill("Name", "intranet")?;
     portal.choose("Portal", "register")?;

@@ -58,8 +58,9 @@ fn a_node_that_loses_its_route_to_the_directory_lets_a_peer_ask_it() {
             Ok(route.take_count(PASSWORD.as_bytes()) == (1, 0))
         })?;
 
+        // A peer may still report the probe that it has just made. Only the device's retransmission is then answered.
         slapd.kill();
-        let reply = cluster.gateway_login(0, "p2@example.org", PASSWORD, None)?;
+        let reply = until_answered(cluster, "p2@example.org", PASSWORD)?;
         ensure!(
             reply.is_accept(),
             "without any route, a remembered password got {reply:?}"

@@ -177,7 +177,7 @@ fn a_self_enrolled_token_within_its_ceiling(entra: &Entra<'_>) -> Result<()> {
     let secret = "3132333435363738393031323334353637383930";
     let header = "name,token_type,token_secret_hex,self_enrolled";
     let file = site.file("ivy.csv", &format!("{header}\nivy,hotp,{secret},yes\n"))?;
-    site.node.cli(&format!("import {file} --yes"))?;
+    site.node.cli(&format!("import {file}"))?;
     site.node
         .cli("application create stepped --factor password --on-request code")?;
     site.node
@@ -229,7 +229,7 @@ fn a_first_token(entra: &Entra<'_>) -> Result<()> {
     let page = entra.ask(browser, "jo", &[])?;
     let (_, after) = page.body.split_once("secret=").with_context(|| page.to_string())?;
     let seed = String::from_iter(after.chars().take_while(char::is_ascii_alphanumeric));
-    let code = otp::totp(&data_encoding::BASE32_NOPAD.decode(seed.as_bytes())?, otp::now_s());
+    let code = otp::code(&data_encoding::BASE32_NOPAD.decode(seed.as_bytes())?, otp::timestep());
     let response = browser.enter(&page, "jo", &code)?.sent_to(&entra.callback)?;
     entra.client.claims(&response)?.must_have(json!({"amr": ["otp"]}))?;
     ensure!(!entra.ask(browser, "jo", &[])?.body.contains("secret="));

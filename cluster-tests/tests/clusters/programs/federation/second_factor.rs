@@ -69,7 +69,10 @@ fn saml_with_a_subject(site: &Site<'_>) -> Result<()> {
     ensure!(post(browser, &with("'_1'", "'_2'")?)?.is_question());
 
     // A request for MFA takes back the waiver of a trusted network.
-    site.node.cli("client set hub --trusted-network 127.0.0.0/8=code")?;
+    site.node
+        .cli("application create hub --factor password --factor code --on-request code")?;
+    site.node
+        .cli("client set hub --application hub --trusted-network 127.0.0.0/8=code")?;
     let class = "<a:AuthnContextClassRef>https://refeds.org/profile/mfa</a:AuthnContextClassRef>";
     let context = format!("{subject}<RequestedAuthnContext>{class}</RequestedAuthnContext>");
     let asks_for_mfa = key.sign_xml(&request.replace("'_1'", "'_3'").replace(subject, &context))?;

@@ -72,9 +72,10 @@ fn the_second_factor_stays_here(cluster: &Cluster) -> Result<()> {
         &format!("{}, State = {}", pap(&alice.code()), challenge.state()?),
     )?;
 
+    // The input ends at the NUL, so the code is still due.
     let padded = format!("{PASSWORD}\0{}", users::create(&api, "carol")?.code());
     let padded = Request::access(&Secret::new(SECRET), "carol", padded.as_bytes(), None);
-    ensure!(cluster.reply(&mut cluster.gateway(), 0, padded)?.is_reject());
+    ensure!(cluster.reply(&mut cluster.gateway(), 0, padded)?.code == ACCESS_CHALLENGE);
 
     let (name, chap) = (
         format!("alice,{}", alice.code()),

@@ -12,6 +12,7 @@ mod console;
 mod credentials;
 mod device;
 mod drain;
+mod exceptions;
 mod export;
 pub mod group;
 mod import;

@@ -61,6 +61,8 @@ enum Action {
     WhatIf(plan::WhatIfArgs),
     /// List the easiest ways for an attacker to log in to each client, and the settings that prevent them
     Weakest(weakest::WeakestArgs),
+    /// List every way in which a code can be skipped, and how to end it
+    Exceptions,
 }
 
 #[derive(Debug, Args)]
@@ -254,6 +256,7 @@ impl PolicyCommand {
             Action::Set(change) => change.perform(&api, context).await,
             Action::Explain(explain) => explain.perform(&api, context).await,
             Action::WhatIf(what_if) => what_if.perform(&api, context).await,
+            Action::Exceptions => super::exceptions::list(&api).await,
             Action::Weakest(weakest) => weakest.perform(&api, context).await,
         }
     }

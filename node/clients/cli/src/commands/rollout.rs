@@ -1,25 +1,29 @@
 //! `quorate rollout`: how far the roll-out of MFA has come, and who is missing.
 
 use clap::{Args, Subcommand};
-use quorate_api::{PageQuery, RolloutProgress, RolloutQuery, RolloutUser, endpoints};
+use quorate_api::{
+    Application, ApplicationSettings, ConfiguredObject, PageQuery, RolloutProgress, RolloutQuery, RolloutUser,
+    endpoints,
+};
 use quorate_message::{counted, utc};
 
 use crate::{
     Context,
-    api::Connection,
-    exit::Done,
+    api::{Api, Connection},
+    commands::group,
+    exit::{Done, Exit, Failure},
     listing::Listing,
+    lockouts::LockoutOptions,
+    objects::application,
     output::{Table, remark, shown_or},
     times,
 };
 
-/// Show who has enrolled, and who will be locked out at an enrolment deadline
+/// Set enrolment deadlines, and show who still has to enrol
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Dates are settings of applications and users.
-
 Examples:
-  quorate application set vpn --wave pilot=14d --others-wait --rollout-emails
+  quorate rollout set pilot 14d --application vpn --rollout-emails
   quorate rollout status
   quorate rollout list --due-by 7d --unreachable
   quorate user set bob --enrol-by 21d")]
@@ -45,6 +49,92 @@ enum Action {
         #[command(flatten)]
         listing: Listing,
     },
+    /// Set the deadline of one group, and keep the others. An application that asks only for a password will also ask
+    /// for a code
+    Set {
+        #[command(flatten)]
+        whose: Whose,
+        /// A duration such as 14d, or a date in UTC
+        when: String,
+        /// Email invitations now, and reminders before the deadline
+        #[arg(long)]
+        rollout_emails: Option<bool>,
+    },
+    /// Remove the deadline of one group, and keep the others. Its users get that of another group that they are in, or of everyone else
+    Delete(Whose),
+}
+
+#[derive(Debug, Args)]
+struct Whose {
+    /// The group; "" for everyone else
+    group: String,
+    /// Name or ID of the application [default: the only one with a roll-out]
+    #[arg(long)]
+    application: Option<String>,
+    #[command(flatten)]
+    lockouts: LockoutOptions,
+}
+
+impl Whose {
+    fn group(&self) -> Option<&str> {
+        Some(self.group.as_str()).filter(|group| !group.is_empty())
+    }
+
+    async fn application(&self, api: &Api) -> Done<Application> {
+        if let Some(name) = &self.application {
+            return api.ask(Application::SHOW, &[name]).await;
+        }
+        let (mut all, _) = api.list(Application::LIST, &[], usize::MAX).await?;
+        all.retain(|it| !it.waves.is_empty() || it.passthru_until_ms.is_some() || it.others_wait);
+        match <[_; 1]>::try_from(all) {
+            Ok([only]) => Ok(only),
+            Err(_) => {
+                Err(Failure::refused("no single application has a roll-out").advise("name one with --application"))
+            }
+        }
+    }
+
+    /// Sends settings that were derived from `current`, and shows the deadlines that result.
+    async fn change(&self, api: &Api, current: &Application, settings: &ApplicationSettings) -> Done {
+        let at_revision = api.clone().at_revision(current.revision);
+        let sent = at_revision
+            .tell_carefully(Application::CHANGE, &[&current.id], settings, &self.lockouts)
+            .await?;
+        if sent.is_some() {
+            api.format.show(&api.ask(endpoints::SHOW_ROLLOUT, &[]).await?, status);
+        }
+        Ok(())
+    }
+}
+
+async fn set(api: &Api, whose: &Whose, when: &str, rollout_emails: Option<bool>) -> Done {
+    let (until_ms, current) = (times::deadline_ms(when)?, whose.application(api).await?);
+    if until_ms == 0 {
+        return Err(Failure::refused("a deadline needs a date").advise("to remove one, use `quorate rollout delete`"));
+    }
+    let settings = ApplicationSettings {
+        rollout_emails,
+        ..current.with_deadline(whose.group(), until_ms)
+    };
+    whose.change(api, &current, &settings).await?;
+    if let Some(name) = whose.group() {
+        group::warn_if_empty(api, name).await;
+    }
+    match rollout_emails.unwrap_or(current.rollout_emails) {
+        true => application::warn_of_missing_portal_or_gateway(api).await,
+        false => remark("Next, invite the users: add --rollout-emails, or run `quorate invitation send`"),
+    }
+    Ok(())
+}
+
+async fn delete(api: &Api, whose: &Whose) -> Done {
+    let current = whose.application(api).await?;
+    let settings = current.without_deadline(whose.group());
+    if whose.group().is_some() && settings.waves.as_ref() == Some(&current.waves) {
+        let message = format!("the group {} has no deadline in {}", whose.group, current.name);
+        return Err(Failure::new(Exit::NotFound, message).advise("see `quorate rollout status`"));
+    }
+    whose.change(api, &current, &settings).await
 }
 
 impl RolloutCommand {
@@ -63,6 +153,12 @@ impl RolloutCommand {
                 }
                 Ok(())
             }
+            Action::Set {
+                whose,
+                when,
+                rollout_emails,
+            } => set(&api, &whose, &when, rollout_emails).await,
+            Action::Delete(whose) => delete(&api, &whose).await,
             Action::List {
                 due_by,
                 unreachable,

@@ -1,8 +1,8 @@
 //! `quorate policy weakest`, and the warnings about changes that make it easier to log in as someone else.
 
 use clap::Args;
-use quorate_api::{Role, WayFix, WayIn, WaysIn, WaysInQuery, endpoints};
-use quorate_message::counted;
+use quorate_api::{Role, WayCause, WayFix, WayIn, WaysIn, WaysInQuery, endpoints};
+use quorate_message::{counted, utc};
 
 use crate::{
     Context,
@@ -33,10 +33,10 @@ pub struct WeakestArgs {
     /// Also list what the admin role and stolen sessions open
     #[arg(long)]
     extended: bool,
-    /// Maximum number of results, up to 1000 [default: 100]
+    /// List this many single ways instead of their causes, up to 1000
     #[arg(long, value_name = "N")]
     limit: Option<u32>,
-    /// Number of results to skip
+    /// List single ways, and skip this many
     #[arg(long, value_name = "N")]
     offset: Option<u32>,
 }
@@ -54,9 +54,58 @@ impl WeakestArgs {
         let api = api.clone().with_timeout(limits::WEAKEST_TIMEOUT);
         let found = api.ask_with(endpoints::LIST_WEAKEST_WAYS, &[], &query).await?;
         let offset = query.offset.unwrap_or(0).into();
-        context.format.show(&found, |found| report(found, offset));
+        // Nodes before 0.6 name no causes.
+        match query.limit.is_some() || query.offset.is_some() || found.causes.is_empty() {
+            true => context.format.show(&found, |found| report(found, offset)),
+            false => context.format.show(&found, report_of_causes),
+        }
         Ok(())
     }
+}
+
+fn report_of_causes(found: &WaysIn) -> String {
+    let mut parts = Vec::from_iter(found.causes.iter().map(cause_text));
+    if found.single_factor > 0 {
+        parts.push("! marks a way in for which a single factor is enough.".to_owned());
+    }
+    parts.extend(unexamined(found));
+    parts.join("\n\n")
+}
+
+fn cause_text(cause: &WayCause) -> String {
+    let way = &cause.widest;
+    let mark = if way.single_factor { "!" } else { " " };
+    let mut lines = vec![format!("{mark} {}", summary(cause))];
+    if cause.clients > 1 {
+        let mut names = Vec::<&str>::new();
+        for instance in &cause.instances {
+            if names.len() < limits::CLIENTS_OF_CAUSE && !names.contains(&instance.client.as_str()) {
+                names.push(&instance.client);
+            }
+        }
+        let rest = match cause.clients - names.len() as u64 {
+            0 => String::new(),
+            more => format!(", and {more} more, which `quorate policy weakest --limit 1000` lists"),
+        };
+        lines.push(format!("    at {}{rest}", names.join(", ")));
+    }
+    match &way.fix {
+        Some(fix) => lines.push(format!("    Fix: {}\n      {}", fix.advice, fix.command)),
+        None if way.single_factor => lines.push("    No fix was found. Review the settings of each step.".to_owned()),
+        None => {}
+    }
+    lines.join("\n")
+}
+
+/// One line, such as `14 users (alice, …), 2 clients: password → vpn`.
+pub fn summary(cause: &WayCause) -> String {
+    let users = match (cause.users, &cause.widest.example) {
+        (0, _) => "a new user".to_owned(),
+        (users, None) => counted(users, "user"),
+        (1, Some(example)) => format!("1 user ({example})"),
+        (users, Some(example)) => format!("{users} users ({example}, …)"),
+    };
+    format!("{users}, {}: {}", counted(cause.clients, "client"), cause.widest.chain)
 }
 
 fn report(found: &WaysIn, offset: u64) -> String {
@@ -97,40 +146,61 @@ fn report(found: &WaysIn, offset: u64) -> String {
 
 /// What a preview says about the ways in that the change would weaken.
 pub fn preview(found: &WaysIn) -> String {
-    let table = Table::of(&found.ways)
-        .column("CLIENT", |way| &way.client)
-        .column("ROLE", |way| way.role)
-        .column("USERS", users)
-        .column("WAY IN", |way| &way.chain);
     let mut lines = Vec::new();
     if found.total > 0 {
-        let count = counted(found.total, "weaker way");
-        lines.push(format!("The change would open {count} to log in:"));
-        lines.push(table.render(""));
+        lines.push(format!("The change would open {} to log in:", weaker(found)));
+        lines.extend(summaries(found).iter().map(|line| format!("  {line}")));
     }
-    let rest = found.total.saturating_sub(found.ways.len() as u64);
-    lines.extend((rest > 0).then(|| format!("… and {rest} more")));
+    lines.extend(removed_deadlines(found).map(|list| format!("The change would remove these deadlines: {list}")));
     lines.extend(unexamined(found));
     lines.join("\n")
 }
 
 /// The warning after a change that has weakened these ways in.
 pub fn warning(found: &WaysIn) -> String {
-    let what = match found.ways.first() {
-        Some(way) => {
-            let count = counted(found.total, "weaker way");
-            let rest = unexamined(found).map(|rest| format!("\n  {rest}")).unwrap_or_default();
-            format!(
-                "this change opened {count} to log in. The weakest is: {}{rest}",
-                way.chain
-            )
+    let mut lines = Vec::new();
+    lines.extend(removed_deadlines(found).map(|list| format!("warning: this change removed these deadlines: {list}")));
+    match summaries(found).first() {
+        Some(first) => {
+            lines.push(format!(
+                "warning: this change opened {} to log in. The weakest is: {first}",
+                weaker(found)
+            ));
+            lines.extend(unexamined(found).map(|rest| format!("  {rest}")));
         }
-        None => format!(
-            "{} could not be checked for weaker ways to log in after this change",
+        None if found.unexamined_users > 0 => lines.push(format!(
+            "warning: {} could not be checked for weaker ways to log in after this change",
             counted(found.unexamined_users, "user")
-        ),
+        )),
+        None => return lines.join("\n"),
+    }
+    lines.push("  for details, run: quorate policy weakest".to_owned());
+    lines.join("\n")
+}
+
+/// One line for each cause, or for each listed way if the node is older than 0.6.
+fn summaries(found: &WaysIn) -> Vec<String> {
+    match found.causes.is_empty() {
+        true => found.ways.iter().map(|way| way.chain.clone()).collect(),
+        false => found.causes.iter().map(summary).collect(),
+    }
+}
+
+fn weaker(found: &WaysIn) -> String {
+    let count = if found.causes.is_empty() {
+        found.total
+    } else {
+        found.total_causes
     };
-    format!("warning: {what}\n  for details, run: quorate policy weakest")
+    counted(count, "weaker way")
+}
+
+fn removed_deadlines(found: &WaysIn) -> Option<String> {
+    let all = Vec::from_iter(found.removed_deadlines.iter().map(|it| {
+        let group = it.group.as_deref().unwrap_or("everyone else");
+        format!("{group} in {} ({})", it.application, utc(it.until_ms))
+    }));
+    (!all.is_empty()).then(|| all.join(", "))
 }
 
 fn unexamined(found: &WaysIn) -> Option<String> {

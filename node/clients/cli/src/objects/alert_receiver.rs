@@ -43,6 +43,10 @@ impl Kind for AlertReceiver {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("send a test alert:\n  quorate alert-receiver test {}")
+    }
+
     fn text(&self) -> String {
         facts(&[
             ("name", self.name.clone()),

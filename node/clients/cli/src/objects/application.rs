@@ -55,6 +55,10 @@ impl Kind for Application {
             .column("FACTORS", factors_text)
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it at a client:\n  quorate client set CLIENT --application {}")
+    }
+
     fn text(&self) -> String {
         let usual = |text: &Option<String>| shown_or(text.as_ref(), "default");
         let approval = self.approval.as_ref().map(approval_text);
@@ -115,7 +119,7 @@ impl Kind for Application {
     }
 }
 
-async fn warn_of_missing_portal_or_gateway(api: &Api) {
+pub async fn warn_of_missing_portal_or_gateway(api: &Api) {
     let portals = api.list(Portal::LIST, &[], usize::MAX).await;
     if portals.is_ok_and(|(all, _)| !all.iter().any(|it| it.enabled)) {
         remark("warning: no portal is enabled, so users get no link to enrol; see `quorate portal create --help`");

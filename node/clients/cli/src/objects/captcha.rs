@@ -46,6 +46,10 @@ impl Kind for Captcha {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it at a portal:\n  quorate portal set PORTAL --captcha {}")
+    }
+
     fn text(&self) -> String {
         let mut lines = vec![
             ("profile", self.name.clone()),

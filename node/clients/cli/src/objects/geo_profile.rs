@@ -45,6 +45,10 @@ impl Kind for GeoProfile {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it at a portal:\n  quorate portal set PORTAL --geo-profile {}")
+    }
+
     fn text(&self) -> String {
         let others = if self.allow_others { "allowed" } else { "denied" };
         facts(&[

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use quorate_api::{Endpoint, ListQuery, Nothing, PageQuery, Previewed, Safeguard};
 use serde::{Serialize, de::DeserializeOwned};
 
-use super::{Creation, Extras, Kind, Options, Update};
+use super::{Creation, Extras, Kind, Options, Update, differences};
 use crate::{
     Context,
     api::{Api, Connection},
@@ -16,7 +16,7 @@ use crate::{
     listing::Listing,
     lockouts::LockoutOptions,
     names,
-    output::{Table, remark},
+    output::{Format, Table, quoted, remark},
 };
 
 #[derive(Debug, Args)]
@@ -112,7 +112,7 @@ fn has<K: Kind>(safeguard: Safeguard) -> bool {
 /// All subcommands show `--confirm-within` if `set` supports it.
 fn note_on_creation<K: Kind>() -> Option<&'static str> {
     let is_permanent = has::<K>(Safeguard::Confirmation) && K::CREATE.safeguard < Some(Safeguard::Confirmation);
-    is_permanent.then_some("--confirm-within does not apply to this command: what it creates is not undone.")
+    is_permanent.then_some(crate::PERMANENT_CREATION)
 }
 
 /// `a client`, `an application`.
@@ -207,12 +207,17 @@ impl Session<'_> {
 
     /// Prints an object with its warnings and its appendix.
     pub async fn show<K: Kind>(&self, shown: &mut (impl Creation<K> + Serialize)) -> Done {
+        self.show_lines::<K>(shown, |_| true).await
+    }
+
+    async fn show_lines<K: Kind>(&self, shown: &mut (impl Creation<K> + Serialize), keeps: fn(&str) -> bool) -> Done {
         let object = Creation::<K>::object(shown);
         names::for_output(&self.api()?, object.references()).await;
         for warning in object.warnings() {
             remark(format!("warning: {warning}"));
         }
-        let text = object.text() + &Creation::<K>::appendix(&*shown);
+        let text = Vec::from_iter(object.text().lines().filter(|line| keeps(line))).join("\n");
+        let text = text + &Creation::<K>::appendix(&*shown);
         self.context.format.show(&*shown, |_| text);
         Ok(())
     }
@@ -230,19 +235,37 @@ impl Session<'_> {
 
     async fn change_at<K: Kind>(&self, api: &Api, object: &str, settings: &K::Settings) -> Done<Option<K>> {
         let lockouts = &self.shared.lockouts;
+        let before = self.text_of::<K>(object).await;
         let mut changed = api.tell_carefully(K::CHANGE, &[object], settings, lockouts).await?;
         if let Some(changed) = &mut changed {
             self.show::<K>(changed).await?;
+            if let Some(before) = before {
+                remark(differences::text(&before, &changed.text()));
+            }
             changed.advise(&self.api()?, settings, false).await;
         }
         Ok(changed)
     }
 
+    /// What `show` prints. None for JSON, or if the object cannot be read.
+    async fn text_of<K: Kind>(&self, object: &str) -> Option<String> {
+        if self.context.format == Format::Json {
+            return None;
+        }
+        let mut found = self.read::<K>(object).await.ok()?;
+        names::for_output(&self.api().ok()?, found.references()).await;
+        Some(found.text())
+    }
+
     async fn create<K: Kind>(&self, settings: &K::Settings) -> Done {
         if let Some(mut created) = self.send(K::CREATE, &[], settings).await? {
-            self.show::<K>(&mut created).await?;
+            self.show_lines::<K>(&mut created, |line| !line.ends_with("  -"))
+                .await?;
             let object = Creation::<K>::object(&mut created);
             object.advise(&self.api()?, settings, true).await;
+            if let Some(next) = object.next_step().filter(|_| self.context.format == Format::Text) {
+                remark(format!("\nNext, {}", next.replace("{}", &quoted(object.name()))));
+            }
         }
         Ok(())
     }

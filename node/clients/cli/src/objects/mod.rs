@@ -11,6 +11,7 @@ pub mod application;
 mod attestation_source;
 mod captcha;
 mod client;
+mod differences;
 mod directory;
 mod examination;
 mod gateway;
@@ -114,6 +115,11 @@ pub trait Kind: ConfiguredObject<Created: Creation<Self>> {
     /// Printed on standard error whenever [`Kind::text`] is.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
+    }
+
+    /// What to do after the object was created. It follows "Next, ", and `{}` stands for the object's name.
+    fn next_step(&self) -> Option<&'static str> {
+        None
     }
 
     /// Prints advice after the object was created or changed with the settings `sent`.

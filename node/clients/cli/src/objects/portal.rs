@@ -48,6 +48,10 @@ impl Kind for Portal {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("invite users to enrol there:\n  quorate invitation send --group GROUP")
+    }
+
     fn text(&self) -> String {
         let timeout = |ms: Option<u64>| shown_or(ms.map(duration), "same as the console");
         facts(&[

@@ -73,6 +73,10 @@ impl Kind for ReplyRule {
             .column("REPLY", |it| contents(it).join(", "))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("check a login:\n  quorate policy explain --user USER --client CLIENT")
+    }
+
     fn text(&self) -> String {
         let mut lines = vec![
             ("rule", self.name.clone()),

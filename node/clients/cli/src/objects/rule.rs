@@ -64,6 +64,10 @@ impl Kind for Rule {
             .column("THEN", then)
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("check a login:\n  quorate policy explain --user USER --client CLIENT")
+    }
+
     fn text(&self) -> String {
         facts(&[
             ("rule", self.name.clone()),
@@ -76,7 +80,10 @@ impl Kind for Rule {
         ])
     }
 
-    async fn advise(&self, api: &Api, _sent: &RuleSettings, _is_new: bool) {
+    async fn advise(&self, api: &Api, sent: &RuleSettings, _is_new: bool) {
+        for group in sent.when.iter().flat_map(|when| &when.groups) {
+            crate::commands::group::warn_if_empty(api, group).await;
+        }
         for sentence in labels::unused(api, slice::from_ref(self)).await.unwrap_or_default() {
             remark(format!("warning: {sentence}; see `quorate client list`"));
         }

@@ -42,6 +42,10 @@ impl Kind for Scope {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("limit a member of staff to it:\n  quorate user access USER --scope {}")
+    }
+
     fn text(&self) -> String {
         let mut lines = vec![
             ("scope", self.name.clone()),

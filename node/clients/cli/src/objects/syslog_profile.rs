@@ -38,6 +38,10 @@ impl Kind for SyslogProfile {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it at a portal:\n  quorate portal set PORTAL --syslog-profile {}")
+    }
+
     fn text(&self) -> String {
         facts(&[
             ("name", self.name.clone()),

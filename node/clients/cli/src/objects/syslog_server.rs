@@ -40,6 +40,10 @@ impl Kind for SyslogServer {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("send a test message:\n  quorate syslog-server test {}")
+    }
+
     fn text(&self) -> String {
         facts(&[
             ("name", self.name.clone()),

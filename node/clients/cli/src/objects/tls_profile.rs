@@ -50,6 +50,10 @@ impl Kind for TlsProfile {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it at a client:\n  quorate client set CLIENT --eap-profile {}")
+    }
+
     fn text(&self) -> String {
         let source = match self.generated {
             true => "from its own CA, renewed automatically",

@@ -46,6 +46,10 @@ impl Kind for Upstream {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it at a client:\n  quorate client set CLIENT --proxy-to {}")
+    }
+
     fn text(&self) -> String {
         facts(&[
             ("upstream", self.name.clone()),

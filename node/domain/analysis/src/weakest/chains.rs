@@ -84,6 +84,7 @@ impl Chains<'_> {
     fn explore(&mut self, at: &Position) -> Option<()> {
         let (intruder, user) = (self.intruder, at.state.user(at.user)?);
         let sources = intruder.sources_for(needs_first_token(&at.state, user));
+        let mut tried = Vec::new();
         for source in sources.filter(|it| it.kind != ClientKind::Reset) {
             let action = Action::Enrol(source.client.id);
             for entry in intruder.entries(at, user, source)? {
@@ -94,6 +95,22 @@ impl Chains<'_> {
                     intruder.copies
                 };
                 for kinds in &entry.enrollable {
+                    // Most logins lead to the same tokens, and enrolling them on a copy of the state is what takes time.
+                    let gain = (
+                        kinds.clone(),
+                        copies,
+                        entry.spends_invitation,
+                        entry.opens_role,
+                        entry.strength,
+                    );
+                    let things = at.things_after(entry.step, entry.things);
+                    if tried
+                        .iter()
+                        .any(|(known, fewer)| *known == gain && things.includes(*fewer))
+                    {
+                        continue;
+                    }
+                    tried.push((gain, things));
                     let mut next = at.after(Step { action, ..entry.step }, entry.things);
                     next.enrol(user.id, kinds, copies, &entry)?;
                     self.add(next);

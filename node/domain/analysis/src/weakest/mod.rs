@@ -20,8 +20,10 @@
 
 mod attempts;
 mod capabilities;
+mod causes;
 mod chains;
 mod client_class;
+mod deadlines;
 mod extended;
 mod first_token;
 mod fix;
@@ -41,6 +43,8 @@ use quorate_core::{
 };
 
 pub use self::capabilities::{Capabilities, Capability};
+pub use self::causes::{Cause, causes};
+pub use self::deadlines::{RemovedDeadline, removed_deadlines};
 pub use self::fix::Fix;
 use crate::{impact::Impact, weakest::search::Search};
 
@@ -51,6 +55,16 @@ pub struct Ways {
     pub ways: Vec<Way>,
     /// How many users were not examined at every client, because the search reached its limit of plans.
     pub unexamined_users: u64,
+    /// Only for a change.
+    pub removed_deadlines: Vec<RemovedDeadline>,
+}
+
+impl Ways {
+    /// Whether a change has weakened something itself, or may have. A new client alone only inherits what is gained elsewhere.
+    pub fn need_confirmation(&self, before: &State) -> bool {
+        let is_inherited = |way: &Way| way.steps.len() > 1 && before.client(way.client).is_none();
+        !self.removed_deadlines.is_empty() || self.unexamined_users > 0 || !self.ways.iter().all(is_inherited)
+    }
 }
 
 /// A set of things that opens a client for some users of a role. For those users, no part of the set is enough.
@@ -152,7 +166,10 @@ pub fn weakened(before: &State, after: &State, changes: &[Change], now_ms: u64) 
     let [known, mut relayed] = [&before, &after].map(|state| relayed::ways(state, None));
     relayed.retain(|way| !known.iter().any(|it| it.fix() == way.fix() && it.users >= way.users));
     let found = Search::new(now_ms, false).run(&after, Some(&before), &impact);
-    finish(&after, relayed, found, &Search::new(now_ms, false))
+    Ways {
+        removed_deadlines: removed_deadlines(&before, &after, now_ms),
+        ..finish(&after, relayed, found, &Search::new(now_ms, false))
+    }
 }
 
 /// Whether [`weakened`] has anything to search for. This reads no users.

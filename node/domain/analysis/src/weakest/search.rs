@@ -111,6 +111,7 @@ impl Search {
             ways: found.into_values().collect(),
             // The report must not look complete if only the users who come later are missing.
             unexamined_users: unexamined.iter().sum::<u64>().max((!unexamined.is_empty()).into()),
+            removed_deadlines: Vec::new(),
         }
     }
 

@@ -52,6 +52,9 @@ pub enum AdminError {
     /// Users who can log in now would no longer be able to. Nothing was changed.
     #[error("the change would lock out {} who can log in now; nothing was changed", counted(.0.users, "user"))]
     WouldLockOut(Lockouts),
+    /// The change would weaken a way in, and has not been confirmed.
+    #[error("the change would weaken logins")]
+    WouldWeaken,
     /// The result of a preview: the users who would be locked out, and the weaker ways in. Nothing was changed.
     #[error(
         "preview only, nothing was changed: the change would lock out {} who can log in now",

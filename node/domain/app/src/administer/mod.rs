@@ -81,8 +81,8 @@ pub use self::settings::{GlobalSettings, TextInUse, setting_syntax};
 pub use self::staging::{Checkpoint, Stage};
 pub(crate) use self::submitter::Submitter;
 pub use self::submitter::{
-    ChangeOptions, LockoutPolicy, PreviewedChange, capture_preview, inherit_capture, is_weakening_watched,
-    watch_lockouts, watch_weakening,
+    ChangeOptions, LockoutPolicy, PreviewedChange, WeakeningPolicy, capture_preview, inherit_capture,
+    is_weakening_watched, watch_lockouts, watch_weakening,
 };
 pub use self::tokens::{Enrolment, Material, TokenSpec, Tokens};
 pub use self::users::{NewUser, OwnPasswordChange, RadiusSessionFilter, UserChange, Users};

@@ -80,10 +80,11 @@ impl IdentityProvider {
         }
         exchange.user = Some(user);
         // A guest may have signed in with an emailed passcode, and a mailbox alone must not lead to a token.
-        let has_no_token = state
-            .user(user)
-            .is_some_and(|it| quorate_core::plan::needs_first_token(&state, it));
-        if is_guest && has_no_token && client.enrols_first_factor() {
+        let enrols = client.enrols_first_factor()
+            && state
+                .user(user)
+                .is_some_and(|it| would_enrol(&state, it, self.now_ms()));
+        if is_guest && enrols {
             return Err(Rejection::new(
                 Problem::WeakLogin,
                 "a guest cannot enrol a first token here",
@@ -213,4 +214,13 @@ fn user_of(state: &State, claims: &Value) -> Result<UserId, Rejection> {
         );
     user.map(|user| user.id)
         .ok_or_else(|| Rejection::new(Problem::UnknownUser, format_args!("{name}, object ID {object_id}")))
+}
+
+/// Whether the user has an invitation, or nothing else to log in with.
+fn would_enrol(state: &State, user: &quorate_core::User, now_ms: u64) -> bool {
+    let ready = quorate_core::method::ready(state.tokens_of(user.id), now_ms);
+    let is_invited = ready
+        .iter()
+        .any(|token| token.kind == quorate_core::TokenKind::Registration);
+    quorate_core::plan::needs_first_token(state, user) && (is_invited || ready.is_empty())
 }

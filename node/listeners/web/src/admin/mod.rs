@@ -16,6 +16,7 @@ pub(crate) mod devices;
 pub(crate) mod directories;
 pub(crate) mod drain;
 pub(crate) mod evidence;
+pub(crate) mod exceptions;
 pub(crate) mod exports;
 pub(crate) mod groups;
 pub(crate) mod helpdesk;
@@ -96,6 +97,8 @@ impl From<AdminError> for Failure {
                 };
                 Failure::new(ProblemKind::WouldLockOut).detail(detail)
             }
+            // `call::report_weakening` adds the ways.
+            AdminError::WouldWeaken => Failure::new(ProblemKind::WouldLockOut),
             // Only handlers that support previews can return one.
             AdminError::Previewed(..) => Failure::internal(said),
             AdminError::LastSuperAdmin => Failure::conflict(msg::last_super_admin()),

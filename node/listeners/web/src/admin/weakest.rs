@@ -1,9 +1,15 @@
 //! The weakest ways in, with names and in words.
 
+use std::collections::BTreeSet;
+
 use axum::http::HeaderValue;
 use quorate_analysis::explain::factor_name;
-use quorate_analysis::weakest::{Action, Capability, Fix, Step, Way, Ways};
-use quorate_api::{Nothing, Role, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
+use quorate_analysis::weakest::{Action, Capability, Cause, Fix, Step, Way, Ways, causes};
+use quorate_api::limits::PAGE_MAX;
+use quorate_api::{
+    Nothing, RemovedDeadline, Role, WayAction, WayCause, WayFix, WayIn, WayInstance, WaySetting, WayStep, WayThing,
+    WaysIn, WaysInQuery,
+};
 use quorate_core::{
     Actor, ApplicationId, ClientId, CodeKinds, Factor, Permission, ResetProfileId, RoleMappingId, State,
 };
@@ -38,6 +44,7 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<WaysIn> {
     let wanted = Ways {
         ways: found.ways.iter().filter(is_wanted).cloned().collect(),
         unexamined_users: found.unexamined_users,
+        ..Ways::default()
     };
     let offset = query.offset.unwrap_or(0) as usize;
     let state = administrator.state();
@@ -46,19 +53,48 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<WaysIn> {
 
 /// The value of [`quorate_api::WEAKENED_HEADER`].
 pub(crate) fn header(state: &State, actor: Actor, weakened: &Ways) -> Option<HeaderValue> {
-    let json = serde_json::to_vec(&shape(state, actor, weakened, 0, 1)).ok()?;
+    let mut shown = shape(state, actor, weakened, 0, 1);
+    shown.causes.truncate(1);
+    for cause in &mut shown.causes {
+        cause.instances.clear();
+    }
+    let json = serde_json::to_vec(&shown).ok()?;
     HeaderValue::from_bytes(&json).ok()
 }
 
 /// At most `limit` of the ways, with the counts of all of them.
-pub(super) fn shape(state: &State, actor: Actor, found: &Ways, offset: usize, limit: usize) -> WaysIn {
+pub(crate) fn shape(state: &State, actor: Actor, found: &Ways, offset: usize, limit: usize) -> WaysIn {
     let names_users = actor.permit(state, Permission::ReadUsers).is_ok();
     let listed = found.ways.iter().skip(offset).take(limit);
+    let causes = causes(&found.ways);
+    let removed = found.removed_deadlines.iter().map(|it| RemovedDeadline {
+        application: Named::application(state, it.application).name,
+        group: it.group.clone(),
+        until_ms: it.until_ms,
+    });
     WaysIn {
+        total_causes: causes.len() as u64,
+        causes: causes.iter().map(|it| cause(state, it, names_users)).collect(),
+        removed_deadlines: removed.collect(),
         ways: listed.map(|way| way_in(state, way, names_users)).collect(),
         total: found.ways.len() as u64,
         single_factor: found.ways.iter().filter(|way| way.is_single_factor()).count() as u64,
         unexamined_users: found.unexamined_users,
+    }
+}
+
+fn cause(state: &State, cause: &Cause<'_>, names_users: bool) -> WayCause {
+    let instances = cause.ways.iter().take(PAGE_MAX as usize).map(|way| WayInstance {
+        client: Named::client(state, way.client).name,
+        role: Role::from_internal(way.role),
+        users: way.users,
+    });
+    WayCause {
+        widest: way_in(state, cause.ways[0], names_users),
+        users: cause.users,
+        clients: BTreeSet::from_iter(cause.ways.iter().map(|way| way.client)).len() as u64,
+        total: cause.ways.len() as u64,
+        instances: instances.collect(),
     }
 }
 
@@ -168,7 +204,7 @@ fn fix(state: &State, fix: Fix) -> WayFix {
         Fix::Migration(id) => (
             WaySetting::Migration,
             application(id),
-            "End the period in which the application {} accepts users without a token.",
+            "End the grace period in which the application {} accepts users without a token.",
             "application set {} --passthru-until never",
         ),
         Fix::Trust(id) => (
@@ -310,13 +346,13 @@ fn factor_words(codes: impl Iterator<Item = CodeKinds>) -> (String, String) {
 }
 
 /// An object that a way refers to. One that a preview would create has only an ID.
-struct Named {
-    id: String,
-    name: String,
+pub(super) struct Named {
+    pub(super) id: String,
+    pub(super) name: String,
 }
 
 impl Named {
-    fn new(id: impl ToString, name: Option<&str>) -> Self {
+    pub(super) fn new(id: impl ToString, name: Option<&str>) -> Self {
         let id = id.to_string();
         let name = name.unwrap_or(&id).to_owned();
         Self { id, name }
@@ -341,7 +377,7 @@ impl Named {
     }
 
     /// The name, or the ID if the name is not safe to paste into a shell.
-    fn argument(&self) -> &str {
+    pub(super) fn argument(&self) -> &str {
         let is_plain = self.name.chars().all(|c| c.is_alphanumeric() || "-_.".contains(c));
         match is_plain && !self.name.starts_with('-') {
             true => &self.name,

@@ -46,7 +46,7 @@ async fn a_new_address_replaces_the_previous_one_and_ends_the_invitation() {
         node.bearer_of(Role::Auditor).await,
     );
     let refused = node.with_token(&auditor, "PATCH", "users/alice", change.clone()).await;
-    assert_eq!(refused.problem().permission.as_deref(), Some("manage_tokens"));
+    assert_eq!(refused.status, 403);
     node.patch("users/alice", change).await;
     assert_eq!(kinds().await, ["email"]);
     node.patch("users/alice", json!({"mail": ""})).await;

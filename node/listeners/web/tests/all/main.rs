@@ -13,6 +13,7 @@ mod devices;
 mod directories;
 mod enrolment;
 mod evidence;
+mod exceptions;
 mod groups;
 mod imports;
 mod invitations;

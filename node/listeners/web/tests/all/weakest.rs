@@ -108,7 +108,7 @@ async fn a_mailbox_opens_the_vpn_through_a_reset_and_an_enrolment_until_the_fix_
     objects.complete_reset_profile(&mut edit, &[]);
     edit.draft.errors = Default::default();
     let created = objects.save(edit);
-    let (profile, weakened) = watch_weakening(created).await;
+    let (profile, weakened) = watch_weakening(quorate_app::WeakeningPolicy::Warn, created).await;
     assert!(weakened.is_some());
     let by_mailbox = async || {
         let found = weakest(&node, "client=vpn").await;

@@ -38,6 +38,7 @@ static PAGES: &[(&str, Help)] = &[
     ("/cluster/nodes/*/upgrade", Help::at("docs/guide/install/appliance.md#upgrade-quorate")),
     ("/directories", Help::at("docs/guide/users/directories.md")),
     ("/directories/*/relink-preview", Help::at("docs/guide/users/relink.md")),
+    ("/exceptions", Help::at("docs/guide/operate/exceptions.md")),
     ("/gateways", Help::at("docs/guide/users/gateways.md")),
     ("/geo-profiles", Help::at("docs/guide/users/portals.md#geographic-profiles")),
     ("/groups", Help::at("docs/guide/users/lists.md#groups")),

@@ -24,6 +24,8 @@ pub(super) struct Navigation {
     /// Each with its icon.
     pub(super) sections: Vec<(&'static str, Item)>,
     pub(super) tabs: Vec<Item>,
+    /// The tabs of features that this site does not use, behind one more click.
+    pub(super) more: Vec<Item>,
 }
 
 pub(super) struct Item {
@@ -49,12 +51,43 @@ impl Navigation {
                 is_current: pages.iter().any(|page| page.is_current),
             };
             if section.is_current && pages.len() > 1 {
-                navigation.tabs = pages;
+                let unused = unused_paths(visit);
+                let is_shown = |page: &Item| page.is_current || !unused.contains(&page.path);
+                (navigation.tabs, navigation.more) = pages.into_iter().partition(is_shown);
             }
             navigation.sections.push((icon, section));
         }
         navigation
     }
+}
+
+/// The pages of features that few sites need, and that this one has not set up.
+fn unused_paths(visit: &Visit) -> Vec<&'static str> {
+    use quorate_core::ConfiguredKind::*;
+    let state = visit.state();
+    let mut rare = vec![
+        AddressSource,
+        AttestationSource,
+        Captcha,
+        GeoProfile,
+        OauthClient,
+        RiskPolicy,
+        SigningKey,
+        SyslogProfile,
+        TlsProfile,
+        Upstream,
+    ];
+    for (object, _) in state.configured_objects() {
+        rare.retain(|kind| Some(*kind) != object.configured());
+    }
+    let mut paths = Vec::from_iter(
+        kinds(visit.menu)
+            .filter(|it| rare.contains(&it.stored()))
+            .map(AnyKind::path),
+    );
+    paths.extend(state.clients().all(|it| it.machines.is_none()).then_some("/machines"));
+    paths.extend(state.clients().all(|it| it.isolation.is_none()).then_some("/isolation"));
+    paths
 }
 
 impl Entry {

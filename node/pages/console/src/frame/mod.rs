@@ -54,6 +54,10 @@ impl Frame for Full {
         (self.outage)(&self.console, browser)
     }
 
+    fn weakening(&self, found: &quorate_api::WaysIn) -> Html {
+        ways_in::preview(found)
+    }
+
     fn around<'a>(&self, content: Content<'a>) -> Box<dyn FastWritable + 'a> {
         let extras = content.visit.map(|base| {
             let visit = Visit::new(base.clone(), self.console.clone(), self.menu);

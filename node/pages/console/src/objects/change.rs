@@ -28,12 +28,11 @@ pub(crate) async fn preview<Req, Res: DeserializeOwned>(
     endpoint: Endpoint<Req, Previewed<Res>>,
     mut request: Value,
 ) -> Result<Html, Refused> {
-    let call = call(visit, endpoint, &mut request);
-    let call = call.query("allow_lockout", "").query("preview", 1);
+    let call = call(visit, endpoint, &mut request).previewed();
     let Previewed::Preview(lockouts) = call.json(&request).await? else {
         return Err(Refused::internal("a change was made in place of its preview"));
     };
-    let weakened = lockouts.weakened.as_ref().map(|ways| ways_in::preview(visit, ways));
+    let weakened = lockouts.weakened.as_ref().map(ways_in::preview);
     Ok(groups::unread(visit)
         .and(Html::all(weakened))
         .and(locked_out(&lockouts)))

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use quorate_api::limits::CLIENT_BATCH_MAX;
 
 use super::condition::{self, Condition};
-use super::{AnyKind, BulkActions, Kind, NEW, address};
+use super::{AnyKind, BulkActions, Kind, address};
 use crate::prelude::*;
 use crate::{csv, limits};
 
@@ -151,7 +151,7 @@ fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>,
             matching_ids: ids.join(" "),
         }),
     };
-    let add = Link::new(&titles.add, format!("{path}/{NEW}")).class("button primary");
+    let add = Link::new(&titles.add, kind.start_of_adding()).class("button primary");
     let import = Link::new(t("Import from a file"), format!("{path}/import")).class("button");
     let add = import.only_if(actions.is_some()).and(add.only_if(may_add));
     visit.show(

@@ -29,6 +29,9 @@ use crate::prelude::*;
 /// Stands for the ID of an object that is being added.
 const NEW: &str = "new";
 
+/// The products from which a new client starts.
+pub(crate) const CATALOGUE: &str = "/clients/add";
+
 /// A kind of configured object. `K` is the type in which the API shows it.
 pub(crate) struct Kind<K: ConfiguredObject + 'static> {
     pub(crate) stored: ConfiguredKind,
@@ -179,6 +182,13 @@ pub(crate) trait AnyKind: Sync {
     fn titles(&self) -> &Titles;
     /// The address of the list.
     fn path(&self) -> &'static str;
+    /// The address of the button that adds an object.
+    fn start_of_adding(&self) -> String {
+        match self.stored() {
+            ConfiguredKind::Client => CATALOGUE.to_owned(),
+            _ => format!("{}/{NEW}", self.path()),
+        }
+    }
     /// The label that the form has for this setting.
     fn label(&self, visit: &Visit, setting: &str) -> Option<Text>;
     /// The fields of the form for a new object.

@@ -13,7 +13,7 @@ struct SaveAnyway;
 
 /// Whether the administrator has overruled the warnings, or answers a question that comes after them.
 pub(crate) fn is_overruled(visit: &Visit) -> bool {
-    ["warned", "untested", "allow_lockout"]
+    ["warned", "untested", "allow_lockout", "allow_weaker"]
         .iter()
         .any(|name| visit.form.has(name))
 }

@@ -16,6 +16,7 @@ mod cluster;
 mod console_settings;
 mod desk;
 mod directories;
+mod exceptions;
 mod explain;
 mod exports;
 pub(crate) mod gateways;
@@ -28,6 +29,8 @@ mod key;
 mod lists;
 mod login;
 mod machines;
+#[cfg(test)]
+mod manual_tests;
 mod node_settings;
 mod oauth_clients;
 mod outages;
@@ -95,6 +98,7 @@ static MENU: &Menu = &[
         Entry::Page(t("Reports"), "/reports", ReadAudit),
         Entry::Page(t("Evidence for auditors"), "/reports/evidence", ReadAudit),
         Entry::Page(t("Weakest ways in"), "/weakest", ReadConfiguration),
+        Entry::Page(t("Exceptions"), "/exceptions", ReadConfiguration),
     ]),
     Section(t("Clients"), "server", &[
         Entry::Objects(&clients::CLIENTS),
@@ -189,6 +193,7 @@ fn routes() -> Routes {
     routes = cluster::routes(routes);
     routes = console_settings::routes(routes);
     routes = desk::routes(routes);
+    routes = exceptions::routes(routes);
     routes = explain::routes(routes);
     routes = exports::routes(routes);
     routes = groups::routes(routes);

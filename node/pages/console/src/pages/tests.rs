@@ -80,7 +80,8 @@ const FORMS: &[(&str, &str, &str)] = &[
 const SHORTHANDS: &str = "code generated kinds limit message profile written";
 
 /// Fields that a handler takes out of its form and does not send under this name.
-const NOT_SENT: &str = "confirmed expected_head file lacking owner preset protocol risk_switch step_up value";
+const NOT_SENT: &str =
+    "confirmed expected_head file lacking format owner preset product protocol risk_switch step_up value";
 
 /// Fields that the API accepts but does not show.
 const NOT_SHOWN: &str = "account_password allow_resets code codes email keep_current key_pem mail mobile \

@@ -2,7 +2,7 @@
 
 pub(crate) mod words;
 
-use quorate_api::{WayIn, WaysIn};
+use quorate_api::{WayCause, WayIn, WaysIn};
 
 use crate::prelude::*;
 
@@ -16,25 +16,67 @@ struct Chain {
     steps: Vec<Text>,
 }
 
+/// The clients and roles of a cause, folded.
+#[derive(Template)]
+#[template(
+    ext = "html",
+    source = r#"<details class="weakest-instances"><summary>{{ summary }}</summary>{{ table }}{{ rest }}</details>"#
+)]
+struct Instances {
+    summary: Text,
+    table: Table,
+    rest: Html,
+}
+
 /// What a preview says about the ways in that the change would weaken.
-pub(crate) fn preview(visit: &Visit, found: &WaysIn) -> Html {
-    let sentence = t("This would open {n} weaker way in.|This would open {n} weaker ways in.").with("n", found.total);
-    let row = |way| cells![chain(way), words::role(way), users(visit, way)];
-    let rows = found.ways.iter().map(row);
-    let notice = Notice::warning(sentence)
-        .part(Table::new([t("Way in"), t("Role"), t("Users")], rows))
-        .part(rest(found.total.saturating_sub(found.ways.len() as u64)));
-    notice.only_if(found.total > 0).and(unexamined(found))
+pub(crate) fn preview(found: &WaysIn) -> Html {
+    let sentence =
+        t("This would open {n} weaker way in.|This would open {n} weaker ways in.").with("n", found.total_causes);
+    let rows = found
+        .causes
+        .iter()
+        .map(|cause| cells![with_instances(cause), users(cause.users)]);
+    let notice = Notice::warning(sentence).part(Table::new([t("Way in"), t("Users")], rows));
+    let removed = found.removed_deadlines.iter().map(|it| {
+        let group = it.group.as_deref().map_or(t("Everyone else"), ToText::text);
+        cells![group, &it.application, Text::Time(it.until_ms)]
+    });
+    let removed = Notice::warning(t(
+        "This would remove these deadlines, so their users can log in with only a password for longer.",
+    ))
+    .part(Table::new(
+        [t("Group"), t("Application"), t("Enrolment deadline")],
+        removed,
+    ));
+    let removed = removed.only_if(!found.removed_deadlines.is_empty());
+    removed.and(notice.only_if(found.total > 0)).and(unexamined(found))
+}
+
+/// The chain of a cause, with its clients and roles underneath.
+pub(crate) fn with_instances(cause: &WayCause) -> Html {
+    let shown = Vec::from_iter(cause.instances.iter().take(crate::limits::INSTANCES_OF_CAUSE));
+    let rest = rest(cause.total - shown.len() as u64);
+    let role = |role| quorate_ui::words::role(crate::api::core_role(role));
+    let rows = shown
+        .iter()
+        .map(|it| cells![words::name(&it.client), role(it.role), users(it.users)]);
+    let instances = Instances {
+        summary: t("{n} client|{n} clients").with("n", cause.clients),
+        table: Table::new([t("Client"), t("Role"), t("Users")], rows),
+        rest,
+    };
+    chain(&cause.widest).and(Html::of(instances).only_if(cause.total > 1))
 }
 
 /// What to say after a change that has weakened these ways in.
 pub(crate) fn weakened(found: &WaysIn) -> Text {
-    let Some(way) = found.ways.first() else {
-        return t("The change was saved, but the check for weaker ways to log in did not finish.");
-    };
-    t("This change opened a weaker way into {client}. An attacker needs only: {things}.")
-        .with("client", &way.client)
-        .with("things", Text::list(words::things(way)))
+    match found.causes.first().map(|cause| &cause.widest) {
+        Some(way) => t("This change opened a weaker way into {client}. An attacker needs only: {things}.")
+            .with("client", &way.client)
+            .with("things", Text::list(words::things(way))),
+        None if found.unexamined_users == 0 => t("This change removed an enrolment deadline."),
+        None => t("The change was saved, but the check for weaker ways to log in did not finish."),
+    }
 }
 
 /// The notice with that sentence.
@@ -43,9 +85,13 @@ pub(crate) fn warning(sentence: String) -> Html {
     Notice::warning(sentence).part(link).html()
 }
 
-/// The sentence for this many ways with a single factor.
-pub(crate) fn single_factor(count: u64) -> Text {
-    t("A single credential is enough for {n} way in.|A single credential is enough for {n} ways in.").with("n", count)
+/// The sentence for the cause with a single factor that exposes the most users.
+pub(crate) fn single_factor(users: u64, client: &str) -> Text {
+    let sentence = match users {
+        0 => t("A single credential can be enough at {client}."),
+        _ => t("A single credential is enough for {n} user at {client}.|A single credential is enough for {n} users at {client}.").with("n", users),
+    };
+    sentence.with("client", client)
 }
 
 pub(crate) fn unexamined(found: &WaysIn) -> Html {
@@ -68,19 +114,26 @@ pub(crate) fn chain(way: &WayIn) -> Html {
     })
 }
 
-pub(crate) fn users(visit: &Visit, way: &WayIn) -> Html {
-    let find = |name: &String| visit.services.administrator.users.find_user(name).ok();
-    let example = way.example.as_ref().and_then(find);
-    let link = example.map(|user| Link::new(&user.name, format!("/people/{}", user.id)));
-    match (way.users, link) {
-        (0, _) => t("A new user").html(),
-        (1, Some(link)) => link.html(),
-        (users, Some(link)) => t("{count}, for example").with("count", users).html().and(" ").and(link),
-        (users, None) => users.html(),
+fn users(count: u64) -> Html {
+    match count {
+        0 => t("A new user").html(),
+        _ => count.html(),
     }
 }
 
-pub(crate) fn rest(count: u64) -> Html {
+/// The same with a link to the example of this way.
+pub(crate) fn users_of(visit: &Visit, count: u64, way: &WayIn) -> Html {
+    let find = |name: &String| visit.services.administrator.users.find_user(name).ok();
+    let example = way.example.as_ref().and_then(find);
+    let link = example.map(|user| Link::new(&user.name, format!("/people/{}", user.id)));
+    match (count, link) {
+        (1, Some(link)) => link.html(),
+        (2.., Some(link)) => t("{count}, for example").with("count", count).html().and(" ").and(link),
+        _ => users(count),
+    }
+}
+
+fn rest(count: u64) -> Html {
     let sentence = t("Additional ways in, not shown here: {count}.").with("count", count);
     Html::all((count > 0).then(|| sentence.within("muted")))
 }

@@ -50,7 +50,7 @@ pub(crate) fn step(step: &WayStep) -> Text {
         WayAction::JoinGroup => t("Get a role from the mapping {name}"),
         WayAction::Administer => t("Change credentials or settings"),
     };
-    let action = action.with("name", &step.at);
+    let action = action.with("name", name(step.at.as_deref().unwrap_or_default()));
     let source = Vec::from_iter(step.network.iter().chain(&step.place));
     match source.is_empty() {
         false => t("{step} from {network}")
@@ -58,6 +58,14 @@ pub(crate) fn step(step: &WayStep) -> Text {
             .with("network", Text::list(source)),
         true => action,
     }
+}
+
+/// In a preview, an object that does not exist yet has only its ID.
+pub(crate) fn name(shown: &str) -> Text {
+    let is_id = shown
+        .split_once('-')
+        .is_some_and(|(_, digits)| digits.len() == 16 && u64::from_str_radix(digits, 16).is_ok());
+    if is_id { t("what you are adding") } else { shown.text() }
 }
 
 /// What the client is told after a step-up.
@@ -73,7 +81,7 @@ pub(crate) fn result(way: &WayIn) -> Option<Text> {
 pub(crate) fn fix(fix: &WayFix) -> Link {
     let (label, page) = match fix.setting {
         WaySetting::Factors => (t("Require stronger factors in {name}"), "/applications/"),
-        WaySetting::Migration => (t("End the migration period of {name}"), "/applications/"),
+        WaySetting::Migration => (t("End the grace period of {name}"), "/applications/"),
         WaySetting::Trust => (t("Ignore trusted browsers in {name}"), "/applications/"),
         WaySetting::TrustedNetworks => (t("Remove the trusted networks of {name}"), "/clients/"),
         WaySetting::RememberedStations => (t("Stop recognising devices by address at {name}"), "/clients/"),

@@ -45,7 +45,13 @@ const AS_TYPED: f32 = 10.0;
 
 /// Pages that count less, by the start of their address. Long lists mention every subject, and the pages about single
 /// products repeat the words of the general guide.
-const SECONDARY: [(&str, f32); 15] = [
+const SECONDARY: [(&str, f32); 21] = [
+    ("/reference/administration", 0.7),
+    ("/reference/clients", 0.7),
+    ("/reference/directories", 0.7),
+    ("/reference/enrolment", 0.7),
+    ("/reference/imports", 0.7),
+    ("/reference/tokens-and-messages", 0.7),
     ("/changelog", 0.55),
     ("/files/", 0.55),
     ("/how-do-i", 0.55),

@@ -232,6 +232,14 @@ impl Field {
         self
     }
 
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    pub fn is_required(&self) -> bool {
+        self.is_required
+    }
+
     pub fn required(mut self) -> Self {
         self.is_required = true;
         self

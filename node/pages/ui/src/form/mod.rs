@@ -33,7 +33,9 @@ pub struct Form {
     values: Values,
     errors: Vec<(String, Text)>,
     above: Html,
-    would_lock_out: bool,
+    /// The name and label of a check box that must be ticked before the change is made.
+    confirmation: Option<(&'static str, Text)>,
+    frame: std::sync::Arc<dyn crate::Frame>,
     /// The field that the address leads to.
     sought: Option<String>,
     reader: Reader,
@@ -56,7 +58,8 @@ impl Form {
             question: None,
             errors: Vec::new(),
             above: Html::default(),
-            would_lock_out: false,
+            confirmation: None,
+            frame: browser.frame.clone(),
             reader: browser.reader.clone(),
         }
     }
@@ -129,8 +132,9 @@ impl Form {
     /// Says why it was refused: at the fields that are meant, otherwise above them.
     pub fn refused(mut self, refused: &Refused) -> Self {
         if let Some(lockouts) = &refused.lockouts {
-            self.would_lock_out = true;
-            return self.part(locked_out(lockouts));
+            let (name, label, why) = confirmation(lockouts, &*self.frame);
+            self.confirmation = Some((name, label));
+            return self.part(why);
         }
         let shown = field::in_use(&self.fields, &self.values);
         let mut notice = Notice::bad(trouble::sentence(refused));
@@ -187,6 +191,14 @@ impl Form {
     fn has_files(&self) -> bool {
         let shown = field::in_use(&self.fields, &self.values);
         shown.iter().any(|field| matches!(field.kind, field::Kind::File))
+    }
+}
+
+/// For a change that has to be confirmed: the field that confirms it, the label of that field, and the reason.
+pub(crate) fn confirmation(refused: &Lockouts, frame: &dyn crate::Frame) -> (&'static str, Text, Html) {
+    match &refused.weakened {
+        Some(ways) => ("allow_weaker", t("Allow these weaker logins"), frame.weakening(ways)),
+        None => ("allow_lockout", t("Lock out these users"), locked_out(refused).html()),
     }
 }
 

@@ -42,6 +42,11 @@ pub trait Frame: Send + Sync {
         None
     }
 
+    /// The ways in that a change would weaken, for the question whether to make it.
+    fn weakening(&self, _found: &quorate_api::WaysIn) -> Html {
+        Html::default()
+    }
+
     /// What the page of a refusal says, if the usual sentence does not suit its readers.
     fn sentence(&self, _refused: &Refused) -> Option<Text> {
         None

@@ -13,7 +13,7 @@ const SECRET: &[u8] = b"between us";
 proptest! {
     #[test]
     fn a_request_arrives_as_it_was_meant(
-        user in vec(any::<u8>(), 1..=253),
+        user in vec(any::<u8>(), 1..=253).prop_filter("a terminator is removed", |it| !it.ends_with(&[0])),
         password in "[ -~]{0,128}",
         state in proptest::option::of(vec(any::<u8>(), 0..=253)),
         secret in vec(any::<u8>(), 1..=70),

@@ -2,8 +2,8 @@
 
 use std::{fs, path::PathBuf};
 
-use clap::Args;
-use quorate_api::{EvidenceQuery, endpoints};
+use clap::{Args, ValueEnum};
+use quorate_api::{EvidenceFormat, EvidenceQuery, endpoints};
 use serde_json::json;
 
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
     times::time_ms,
 };
 
-/// Export the evidence for an auditor: a printable page and CSV files, in one tar file
+/// Export the evidence for an auditor: a printable page and CSV files, in one archive
 #[derive(Debug, Args)]
 pub struct Evidence {
     /// Start of the period: a time ago (90d), or a date in UTC (2026-07-01)
@@ -26,6 +26,15 @@ pub struct Evidence {
     /// File to write; it must not exist
     #[arg(long, value_name = "FILE")]
     output: PathBuf,
+    /// Kind of archive
+    #[arg(long, value_enum, default_value_t = Archive::Tar)]
+    format: Archive,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Archive {
+    Tar,
+    Zip,
 }
 
 impl Evidence {
@@ -34,6 +43,8 @@ impl Evidence {
         let query = EvidenceQuery {
             since_ms: time_ms(&self.since, now_ms)?,
             until_ms: self.until.as_ref().map_or(Ok(now_ms), |text| time_ms(text, now_ms))?,
+            // Nodes before 0.6 refuse the parameter.
+            format: (self.format == Archive::Zip).then_some(EvidenceFormat::Zip),
         };
         if query.since_ms >= query.until_ms {
             return Err(Failure::refused("--since must be earlier than --until"));

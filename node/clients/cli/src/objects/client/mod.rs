@@ -32,7 +32,7 @@ Login modes (--mode; separate several with commas):
   passcode-only  only the code, because the NAS checks the password itself
 
 Examples:
-  quorate client create gate-1 --network 192.0.2.1 --application vpn
+  quorate client create gate-1 --network 192.0.2.1
   quorate client create fw-1 --network 192.0.2.2 --application vpn \\
       --preset fortigate
   quorate client create wifi --network 10.8.0.0/16 --network 2001:db8:8::/48 \\
@@ -68,7 +68,7 @@ impl Kind for Client {
         about: "Manage clients: RADIUS devices, programs that use the API, and web applications",
         details: DETAILS,
         placeholder: "CLIENT",
-        none: "No clients yet. Create one:\n  quorate client create NAME --network CIDR --application NAME",
+        none: "No clients yet. Create one:\n  quorate client create NAME --network ADDRESS",
         notes: &[
             ("show", "Its secret is not shown"),
             ("create", "Its secret is shown only once"),
@@ -93,6 +93,14 @@ impl Kind for Client {
             .column("LABELS", |it| or_dash(&it.labels.join(", ")))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some(match protocol(self) {
+            "API" => "give the program an API token:\n  quorate api-token create {} --client {}",
+            "Windows or AD FS" => "enrol the machines:\n  quorate machine token create --client {}",
+            _ => "set up the client, and watch its first login:\n  quorate audit follow --client {}",
+        })
+    }
+
     fn text(&self) -> String {
         let problems = self.problems.iter().map(|problem| {
             let failed = counted(problem.logins, "login");
@@ -107,6 +115,12 @@ impl Kind for Client {
 
     fn warnings(&self) -> Vec<String> {
         self.warnings.iter().map(|warning| warning.text.clone()).collect()
+    }
+
+    async fn advise(&self, api: &crate::api::Api, sent: &ClientSettings, _is_new: bool) {
+        for group in sent.required_groups.iter().flatten() {
+            crate::commands::group::warn_if_empty(api, group).await;
+        }
     }
 }
 
@@ -182,7 +196,9 @@ impl Extras for ClientExtras {
 }
 
 #[derive(Debug, Args)]
-#[command(mut_arg("application", |application| application.required(true)))]
+#[command(mut_arg("application", |application| {
+    application.help("Application that defines the factors [default: one that asks for a password and a code]")
+}))]
 #[command(mut_arg("network", |network| {
     let others = ["api", "machines", "duo", "return_url", "OidcOptions", "SamlOptions", "EntraOptions"];
     network.required_unless_present_any(others)

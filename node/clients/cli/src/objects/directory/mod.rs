@@ -65,6 +65,10 @@ impl Kind for Directory {
             .column("CONTROLLERS", |it| format!("{} of {} up", up(it), it.controllers.len()))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("test it, and read its users:\n  quorate directory test {}\n  quorate directory sync {}")
+    }
+
     fn text(&self) -> String {
         let settings = &self.settings;
         let schedule = settings.sync_every_s.map(|every_s| format!("every {every_s} s"));

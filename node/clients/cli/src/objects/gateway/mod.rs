@@ -64,6 +64,10 @@ impl Kind for Gateway {
             .column("THIS NODE", here)
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("send a test message:\n  quorate gateway test {} --to ADDRESS")
+    }
+
     fn text(&self) -> String {
         let settings = serde_json::to_string_pretty(&self.settings).unwrap_or_default();
         let standing = &self.standing;

@@ -50,6 +50,10 @@ impl Kind for RiskPolicy {
             .column("STATE", |it| enabled(it.enabled))
     }
 
+    fn next_step(&self) -> Option<&'static str> {
+        Some("use it in an application:\n  quorate application set APPLICATION --risk-policy {} --risk-factor code")
+    }
+
     fn text(&self) -> String {
         facts(&[
             ("policy", self.name.clone()),

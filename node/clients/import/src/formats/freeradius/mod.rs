@@ -205,7 +205,8 @@ impl Users {
             // The date may have passed, and `--partial` imports the user's other rows.
             self.of(name.clone(), number).user.enabled = false;
         }
-        self.of(name, number).apply(number, attribute, meaning?, intake)
+        let meaning = meaning?;
+        self.of(name, number).apply(number, attribute, meaning, intake)
     }
 
     fn add_group(&mut self, number: u64, name: UserName, group: String) -> Result<(Message, Vec<Message>), RowRefusal> {

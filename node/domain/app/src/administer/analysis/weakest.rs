@@ -95,6 +95,7 @@ impl LatestReport {
             outdated => Arc::new(Ways {
                 ways: outdated.map(|report| report.ways.ways.clone()).unwrap_or_default(),
                 unexamined_users: state.user_count() as u64,
+                ..Ways::default()
             }),
         }
     }

@@ -18,7 +18,7 @@ use zeroize::Zeroizing;
 pub use self::capture::{PreviewedChange, capture_preview, inherit_capture};
 pub use self::lockouts::{LockoutPolicy, watch_lockouts};
 pub(super) use self::weakening::{Searches, can_weaken};
-pub use self::weakening::{is_weakening_watched, watch_weakening};
+pub use self::weakening::{WeakeningPolicy, is_weakening_watched, watch_weakening};
 use crate::administer::AdminError;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Person, Replica, random, random_id};
 use crate::users::binding::NameBinder;

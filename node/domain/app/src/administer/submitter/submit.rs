@@ -8,7 +8,7 @@ use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::Submitter;
-use super::weakening::{is_policy_change, is_weakening_watched};
+use super::weakening::{WeakeningPolicy, is_policy_change, weakening_policy};
 use crate::administer::AdminError;
 use crate::administer::error::{not_undoable, unexpected};
 use crate::limits;
@@ -29,7 +29,12 @@ impl Submitter {
         can_weaken: bool,
     ) -> Result<(), AdminError> {
         self.check_lockouts(actor, &changes).await?;
-        let watched = (can_weaken && is_weakening_watched()).then(|| (self.state(), changes.clone()));
+        let mut watched = None;
+        match weakening_policy() {
+            Some(WeakeningPolicy::Refuse) if can_weaken => self.refuse_weakening(actor, changes.clone()).await?,
+            Some(WeakeningPolicy::Warn) if can_weaken => watched = Some((self.state(), changes.clone())),
+            _ => {}
+        }
         let command = match self.options.confirm_within_ms {
             None => Command::Administer(self.atomic_command(actor, changes)),
             Some(within_ms) => self.pending_command(actor, changes, within_ms)?,

@@ -3,30 +3,44 @@
 use std::{cell::Cell, sync::Arc, time::Duration};
 
 use quorate_analysis::lockout::state_after;
-use quorate_analysis::weakest::{Ways, may_weaken, weakened};
+use quorate_analysis::weakest::{Ways, may_weaken, removed_deadlines, weakened};
 use quorate_core::{Actor, Change, ConfiguredAction, ConfiguredKind, Permission, State};
 use tokio::time::timeout;
 
 use super::Submitter;
+use crate::administer::AdminError;
 use crate::limits;
 
 tokio::task_local! {
     /// What the changes of a request have weakened. Set only within [`watch_weakening`].
-    static WEAKENED: Cell<Option<Ways>>;
+    static WEAKENED: (WeakeningPolicy, Cell<Option<Ways>>);
+}
+
+/// What to do if a change weakens a way in.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum WeakeningPolicy {
+    /// Make the change, and report the ways.
+    Warn,
+    /// Fail with [`AdminError::WouldWeaken`], and report the ways.
+    Refuse,
 }
 
 /// Runs a use case, and also returns the ways in that its changes to the configuration have weakened.
 ///
 /// The result is `None` if nothing is weaker, or if the actor may not read the configuration.
-pub async fn watch_weakening<T>(use_case: impl Future<Output = T>) -> (T, Option<Ways>) {
-    let watched = async { (use_case.await, WEAKENED.with(Cell::take)) };
-    WEAKENED.scope(Cell::new(None), watched).await
+pub async fn watch_weakening<T>(policy: WeakeningPolicy, use_case: impl Future<Output = T>) -> (T, Option<Ways>) {
+    let watched = async { (use_case.await, WEAKENED.with(|(_, found)| found.take())) };
+    WEAKENED.scope((policy, Cell::new(None)), watched).await
 }
 
 /// Whether this use case runs within [`watch_weakening`].
 #[must_use]
 pub fn is_weakening_watched() -> bool {
-    WEAKENED.try_with(|_| ()).is_ok()
+    weakening_policy().is_some()
+}
+
+pub(super) fn weakening_policy() -> Option<WeakeningPolicy> {
+    WEAKENED.try_with(|(policy, _)| *policy).ok()
 }
 
 impl Submitter {
@@ -59,10 +73,14 @@ impl Submitter {
             return None;
         }
         let now_ms = self.clock.now_ms();
+        let removed_deadlines = removed_deadlines(&before, &after, now_ms);
         let search = move || weakened(&before, &after, &changes, now_ms);
         match self.searches.run(patience, search).await {
             Some(found) => (found != Ways::default()).then_some(found),
-            None => unexamined(&self.state()),
+            None => unexamined(&self.state()).map(|ways| Ways {
+                removed_deadlines,
+                ..ways
+            }),
         }
     }
 
@@ -70,7 +88,21 @@ impl Submitter {
     pub(super) async fn report_weakening(&self, before: Arc<State>, actor: Actor, changes: Vec<Change>) {
         let found = self.weakened_by(before, actor, changes, limits::WEAKEST_CHANGE_WAIT);
         if let Some(ways) = found.await {
-            WEAKENED.with(|weakened| weakened.set(Some(ways)));
+            WEAKENED.with(|(_, weakened)| weakened.set(Some(ways)));
+        }
+    }
+
+    /// The same before the changes are made, which it stops if they need a confirmation.
+    pub(super) async fn refuse_weakening(&self, actor: Actor, changes: Vec<Change>) -> Result<(), AdminError> {
+        let before = self.state();
+        let found = self.weakened_by(before.clone(), actor, changes, limits::WEAKEST_PREVIEW_WAIT);
+        let found = found.await;
+        let is_refused = found.as_ref().is_some_and(|ways| ways.need_confirmation(&before));
+        WEAKENED.with(|(_, weakened)| weakened.set(found));
+        if is_refused {
+            Err(AdminError::WouldWeaken)
+        } else {
+            Ok(())
         }
     }
 }
@@ -78,8 +110,8 @@ impl Submitter {
 /// The result of a search that has not finished.
 fn unexamined(state: &State) -> Option<Ways> {
     (state.user_count() > 0).then(|| Ways {
-        ways: Vec::new(),
         unexamined_users: state.user_count() as u64,
+        ..Ways::default()
     })
 }
 

@@ -34,6 +34,10 @@ impl Served for Client {
         }
     }
 
+    fn fill_in(state: &State, asked: &mut ClientSettings) {
+        super::usual_application::complete(state, asked);
+    }
+
     async fn prepare(site: &Site, asked: &mut ClientSettings, edit: &mut Edit<ClientId>) -> Result<(), Failure> {
         client_dependencies::read(site, asked, edit).await?;
         federation::read(site, asked, edit).await
@@ -46,14 +50,15 @@ impl Served for Client {
         client_options::read_machines(asked.machines.take(), edit);
         client_isolation::read(site, asked.isolation.take(), edit);
         read_settings(site, asked, &mut edit.draft);
-        client_options::check_networks(&site.replica.state(), edit);
         saml::check_entity_id(&site.replica.state(), edit);
         let Some(was_of_api) = edit.previous().map(|client| client.is_of_api()) else {
             let is_of_api = api.unwrap_or_default() || edit.draft.settings.has_login_page();
             let objects = &site.administrator.configured;
             objects.set_client_credentials(edit, Credentials { is_of_api, secret });
+            client_options::check_networks(&site.replica.state(), edit);
             return Ok(());
         };
+        client_options::check_networks(&site.replica.state(), edit);
         let errors = &mut edit.draft.errors;
         if api.is_some_and(|api| api != was_of_api) {
             errors.add("api", msg::cannot_be_changed(), msg::create_another_client());

@@ -38,6 +38,7 @@ mod syslog_profiles;
 pub(crate) mod syslog_servers;
 mod tls_profiles;
 mod upstreams;
+pub(crate) mod usual_application;
 
 use quorate_api::{Confidential, ConfiguredObject, Nothing, Previewed, Safeguard};
 use quorate_app::{AdminError, ConfiguredObjects, Edit, LockoutPolicy, Stored};
@@ -93,6 +94,9 @@ pub(crate) trait Served: ConfiguredObject<Created: Created<Self>> {
     /// The settings that a new object has before the request is applied to them.
     fn initial(state: &State, asked: &Self::Settings) -> StoredSettings<Self>;
 
+    /// Fills in what a request that creates one object may omit, and a configuration file may not.
+    fn fill_in(_state: &State, _asked: &mut Self::Settings) {}
+
     /// Runs before [`Served::read`], and applies the fields that take time, such as a URL to fetch.
     fn prepare(
         _site: &Site,
@@ -145,6 +149,7 @@ pub(crate) async fn show<K: Served>(call: Call<Nothing>) -> Answer<K> {
 
 pub(crate) async fn create<K: Served>(mut call: Call<K::Settings>) -> Answer<Previewed<K::Created>> {
     let objects = objects(&call, K::CREATE.safeguard, false)?;
+    K::fill_in(&call.site.replica.state(), &mut call.body);
     let initial = K::initial(&call.site.replica.state(), &call.body);
     let mut edit = objects.begin::<K::Id>(call.actor, initial);
     K::prepare(&call.site, &mut call.body, &mut edit).await?;

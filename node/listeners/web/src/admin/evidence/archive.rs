@@ -1,7 +1,12 @@
 //! The files of the evidence on their way to the client. Adding one blocks until the client has taken the last.
 
+use std::cell::RefCell;
+use std::io::{self, BufWriter, Write};
+
 use axum::body::Bytes;
+use quorate_api::EvidenceFormat;
 use tokio::sync::mpsc::Sender;
+use zip::write::{SimpleFileOptions, StreamWriter, ZipWriter};
 
 use crate::files::{CSV_START, TAR_END, csv_line, tar_member};
 use crate::limits;
@@ -10,7 +15,12 @@ pub(super) struct Archive {
     to: Sender<Bytes>,
     folder: String,
     now_ms: u64,
+    /// None for a tar file.
+    zip: Option<RefCell<ZipWriter<StreamWriter<BufWriter<Pieces>>>>>,
 }
+
+/// Sends what is written to the client.
+struct Pieces(Sender<Bytes>);
 
 /// A list that is being written. A long one continues in `NAME-2.csv` and so on.
 pub(super) struct Sheet<'a> {
@@ -34,8 +44,15 @@ pub(super) struct Section {
 }
 
 impl Archive {
-    pub(super) fn new(to: Sender<Bytes>, folder: String, now_ms: u64) -> Self {
-        Self { to, folder, now_ms }
+    pub(super) fn new(to: Sender<Bytes>, format: EvidenceFormat, folder: String, now_ms: u64) -> Self {
+        let zip = || RefCell::new(ZipWriter::new_stream(BufWriter::new(Pieces(to.clone()))));
+        let zip = (format == EvidenceFormat::Zip).then(zip);
+        Self {
+            to,
+            folder,
+            now_ms,
+            zip,
+        }
     }
 
     pub(super) fn sheet(&self, name: &'static str, columns: &[&'static str]) -> Sheet<'_> {
@@ -51,12 +68,17 @@ impl Archive {
     }
 
     pub(super) fn add(&self, name: &str, content: &str) {
-        let member = tar_member(
-            &format!("{}/{name}", self.folder),
-            self.now_ms / 1_000,
-            content.as_bytes(),
-        );
-        self.send(member.into());
+        let path = format!("{}/{name}", self.folder);
+        let Some(zip) = &self.zip else {
+            return self.send(tar_member(&path, self.now_ms / 1_000, content.as_bytes()).into());
+        };
+        let options = SimpleFileOptions::default().unix_permissions(0o600);
+        let options = options.last_modified_time(zip_time(self.now_ms).unwrap_or_default());
+        let mut zip = zip.borrow_mut();
+        // Names are unique, and `Pieces` takes everything, so neither call fails.
+        if zip.start_file(path, options).is_ok() {
+            let _ = zip.write_all(content.as_bytes()).and_then(|()| zip.flush());
+        }
     }
 
     /// Whether the client has left.
@@ -64,14 +86,38 @@ impl Archive {
         self.to.is_closed()
     }
 
-    pub(super) fn end(&self) {
-        self.send(Bytes::from_static(TAR_END));
+    pub(super) fn end(mut self) -> io::Result<()> {
+        match self.zip.take() {
+            Some(zip) => zip.into_inner().finish()?.flush()?,
+            None => self.send(Bytes::from_static(TAR_END)),
+        }
+        Ok(())
     }
 
     fn send(&self, piece: Bytes) {
         // It fails only if the client has left.
         let _ = self.to.blocking_send(piece);
     }
+}
+
+impl Write for Pieces {
+    fn write(&mut self, piece: &[u8]) -> io::Result<usize> {
+        // It fails only if the client has left, which `Archive::is_abandoned` reports.
+        let _ = self.0.blocking_send(Bytes::copy_from_slice(piece));
+        Ok(piece.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
+
+fn zip_time(at_ms: u64) -> Option<zip::DateTime> {
+    let text = quorate_message::utc(at_ms);
+    let (year, rest) = text.split_once('-')?;
+    let mut parts = rest.split(['-', ' ', ':']).map(|part| part.parse().ok());
+    let mut next = || parts.next().flatten();
+    zip::DateTime::from_date_and_time(year.parse().ok()?, next()?, next()?, next()?, next()?, next()?).ok()
 }
 
 impl Sheet<'_> {
@@ -148,7 +194,7 @@ mod tests {
     #[test]
     fn a_full_file_is_sent_and_the_list_continues_in_another() {
         let (to, mut from) = tokio::sync::mpsc::channel(2);
-        let archive = Archive::new(to, "evidence".to_owned(), 0);
+        let archive = Archive::new(to, EvidenceFormat::Tar, "evidence".to_owned(), 0);
         let mut sheet = archive.sheet("logins", &["User"]);
         sheet.csv += &"x".repeat(limits::EVIDENCE_FILE_BYTES);
         sheet.push(["gina"]);

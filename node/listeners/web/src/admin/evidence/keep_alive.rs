@@ -1,6 +1,6 @@
 //! Keeps a download from looking idle to a load balancer while its next file takes minutes to write.
 //!
-//! A tar file has no room for filler, so the last bytes so far are held back, and sent one at a time.
+//! An archive has no room for filler, so the last bytes so far are held back, and sent one at a time.
 
 use std::io;
 

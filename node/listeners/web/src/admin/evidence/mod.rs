@@ -1,4 +1,4 @@
-//! The evidence for a period: a tar file with a printable page and CSV files, in English and UTC.
+//! The evidence for a period: a tar or ZIP file with a printable page and CSV files, in English and UTC.
 //!
 //! It is sent while the audit is read, so its memory does not grow with the number of records. The page comes last, and
 //! names everything that was left out. After an error, the download is aborted.
@@ -14,7 +14,7 @@ mod today;
 use std::io;
 use std::ops::{ControlFlow, Range};
 
-use quorate_api::{AuditVerification, Binary, EvidenceQuery, Nothing, ProblemKind};
+use quorate_api::{AuditVerification, Binary, EvidenceFormat, EvidenceQuery, Nothing, ProblemKind};
 use quorate_core::{Actor, Permission, State};
 use quorate_message::{msg, utc};
 use tokio::runtime::Handle;
@@ -39,7 +39,11 @@ struct Evidence {
 }
 
 pub(crate) async fn export(call: Call<Nothing>) -> Answer<Binary> {
-    let EvidenceQuery { since_ms, until_ms } = call.query()?;
+    let EvidenceQuery {
+        since_ms,
+        until_ms,
+        format,
+    } = call.query()?;
     if since_ms >= until_ms {
         return Err(Failure::field("since_ms", msg::is_after_end(), msg::use_earlier_time()));
     }
@@ -66,8 +70,8 @@ pub(crate) async fn export(call: Call<Nothing>) -> Answer<Binary> {
     let ((to, files), (client, from)) = (channel(1), channel(1));
     let writer = tokio::task::spawn_blocking(move || {
         let folder = format!("evidence-{}", utc(evidence.now_ms).replace(' ', "-").replace(':', ""));
-        let archive = Archive::new(to, folder, evidence.now_ms);
-        let written = evidence.write(&archive);
+        let archive = Archive::new(to, format.unwrap_or(EvidenceFormat::Tar), folder, evidence.now_ms);
+        let written = evidence.write(&archive).and_then(|()| archive.end());
         drop(turn);
         written
     });
@@ -96,7 +100,6 @@ impl Evidence {
             "report.html",
             &page::write(self, &state, verification.as_ref(), &gaps, &period.sections(), &today),
         );
-        archive.end();
         Ok(())
     }
 

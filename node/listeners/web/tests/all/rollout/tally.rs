@@ -115,8 +115,8 @@ impl<'a> Evidence<'a> {
         assert_eq!(privileged, ["test admin,admin", "test auditor,auditor"]);
 
         let mut listed = self.rows("today-exemptions.csv", "Kind,Name,Exemption,Details");
-        // The roles have their defaults.
-        listed.retain(|row| !row.starts_with("Role,"));
+        // These are the defaults.
+        listed.retain(|row| !row.starts_with("Policy,") && !row.contains("Trusted browsers"));
         let expected = exemptions
             .iter()
             .map(|(what, date)| format!("{what},until {}", utc(early_on(*date))));

@@ -23,14 +23,14 @@ pub(super) fn section(visit: &Visit, application: Option<&Application>) -> Field
     }
     let (switched, others) = application.map(split).unwrap_or_default();
     let switches = (0..FACTORS_PER_APPLICATION).map(|place| {
-        let label = t("Require step {number} in a step-up").with("number", place + 1);
+        let label = t("Require step {number} in unusual logins").with("number", place + 1);
         Field::switch(&format!("risk_switch[{place}]"), label)
             .initially(switched.contains(&place))
             .without_default()
     });
     // At least one factor of a login is in the application itself.
     let step_ups = (0..FACTORS_PER_APPLICATION - 1).map(|place| {
-        let label = Text::Joined(vec![t("Step-up factor"), (place + 1).text()], " ");
+        let label = Text::Joined(vec![t("Extra factor"), (place + 1).text()], " ");
         Field::picks(&format!("step_up[{place}]"), label, ways())
             .initially(json!(others.get(place)))
             .if_empty(Value::Null)
@@ -38,7 +38,7 @@ pub(super) fn section(visit: &Visit, application: Option<&Application>) -> Field
     let is_used = application.is_some_and(|it| it.risk_policy.is_some());
     let section = if is_used { Field::group } else { Field::folded };
     let hint = t(
-        "Logins rated Low or Moderate get a step-up. A trusted browser, a trusted network or single sign-on cannot replace what it requires.",
+        "Logins rated Low or Moderate need an extra factor. A trusted browser, a trusted network or single sign-on cannot replace it.",
     );
     section(
         t("Risk analysis"),
@@ -76,6 +76,6 @@ pub(super) fn join(request: &mut Value, places: &[usize]) {
 }
 
 pub(super) fn warning(application: &Application) -> Html {
-    let sentence = t("No login is stepped up. Require a step in a step-up, or add a step-up factor.");
+    let sentence = t("No login needs an extra factor. Require a step in unusual logins, or add an extra factor.");
     Notice::warning(sentence).only_if(application.risk_policy.is_some() && application.risk_factors.is_empty())
 }

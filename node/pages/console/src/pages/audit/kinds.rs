@@ -136,7 +136,7 @@ pub(super) fn offered(menu: &'static Menu, chosen: &str) -> Vec<(&'static str, T
     let changes = ChangeKind::iter().map(move |kind| (kind.into_str(), change_words(menu, kind)));
     let rated = [
         (RiskClass::RATED, t("Logins by risk")),
-        (RiskClass::STEPPED_UP, t("Accepted after a step-up")),
+        (RiskClass::STEPPED_UP, t("Accepted with an extra factor")),
         (RiskClass::REFUSED, t("Rejected because of risk")),
     ];
     let federated = FederationAct::iter().map(|act| (act.into_str(), federation::title(act)));

@@ -72,7 +72,7 @@ fn rows(survey: &Survey, now_ms: u64, only_due: bool) -> Vec<[Html; 4]> {
         let none = Badge(Tone::Warning, t("Not scheduled"));
         return vec![[t("All nodes").html(), none.html(), "–".html(), "–".html()]];
     }
-    schedules.retain(|(_, backups)| !only_due || standing(backups, now_ms).0 > Tone::Good);
+    schedules.retain(|(_, backups)| !only_due || matches!(standing(backups, now_ms).0, Tone::Warning | Tone::Bad));
     let row = |(member, backups): (&Member, &Backups)| {
         let last = |(at_ms, bytes)| Text::list([Text::Time(at_ms), words::size(bytes)]);
         let plan = t("Interval: {time}; backups kept: {count}")
@@ -98,7 +98,8 @@ fn standing(backups: &Backups, now_ms: u64) -> Badge {
         _ if backups.failed.is_some() => Badge(Tone::Bad, t("Failed")),
         Some((at_ms, _)) if is_recent(at_ms) => Badge(Tone::Good, t("Up to date")),
         Some(_) => Badge(Tone::Warning, t("Overdue")),
-        None => Badge(Tone::Warning, t("No verified backup yet")),
+        // An alert reports a first backup that never comes.
+        None => Badge(Tone::Neutral, t("No verified backup yet")),
     }
 }
 

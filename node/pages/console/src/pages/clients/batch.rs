@@ -43,7 +43,7 @@ pub(super) fn review(visit: &Visit, page: Page, batch: ClientBatch, plan: &Confi
     let lockouts = plan.lockout_warning.as_ref().or(plan.effect.as_ref());
     let card = Card::new(t("Review the changes"))
         .lead(t("Nothing has been changed yet."))
-        .part(Html::all(weakened.map(|ways| ways_in::preview(visit, ways))))
+        .part(Html::all(weakened.map(ways_in::preview)))
         .part(Html::all(lockouts.filter(|it| it.would_lock_out > 0).map(locked_out)))
         .part(form(visit, button.with("n", plan.changes.len()), &sealed))
         .part(table(first.action, &plan.changes));

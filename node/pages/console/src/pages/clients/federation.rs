@@ -42,6 +42,7 @@ pub(super) async fn connect(visit: &Visit, client: &Client, secret: Option<Confi
         .part(warnings::of(visit, client));
     visit.show(
         page.part(settings(visit, client).part(Html::all(secret)))
+            .part(super::catalogue::instructions(visit))
             .part(Html::all(live)),
     )
 }

@@ -17,9 +17,8 @@ pub(super) fn fields() -> Vec<Field> {
     let hint = t("Both limits start again with each online logon. Set both to 0 to turn offline logon off.");
     vec![
         Field::group(t("Offline logon"), offline).hint(hint),
-        Field::switch("machines.allow_without_code", t("Allow logons without a code")).hint(t(
-            "Rules, trusted networks and a migration period can then waive the code.",
-        )),
+        Field::switch("machines.allow_without_code", t("Allow logons without a code"))
+            .hint(t("Rules, trusted networks and a grace period can then waive the code.")),
         Field::hidden("protocol", "machines"),
     ]
 }

@@ -3,6 +3,7 @@
 mod application;
 mod batch;
 mod bulk;
+mod catalogue;
 mod device;
 mod federation;
 mod import;
@@ -21,6 +22,7 @@ use quorate_core::{ClientSettings, ConfiguredKind};
 use quorate_import::limits::CLIENT_FILE_BYTES;
 use serde_json::Value;
 
+use self::catalogue::Basis;
 pub(super) use self::live::unknown_sender;
 use crate::groups;
 use crate::objects::{Bulk, Hooks, Kind, Titles, change, duplicate, names};
@@ -67,7 +69,7 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
 };
 
 async fn question(visit: &Visit, client: Option<&Client>, request: serde_json::Value) -> Result<Option<Html>, Refused> {
-    let question = application::question(visit, client, &request).or_else(|| radius::question(client, &request));
+    let question = radius::question(client, &request);
     Ok(match request["new_portal"]["url"].as_str() {
         Some(url) if question.is_none() => crate::portal_address::question(visit, url).await,
         _ => question,
@@ -76,6 +78,7 @@ async fn question(visit: &Visit, client: Option<&Client>, request: serde_json::V
 
 fn routes(routes: Routes) -> Routes {
     routes
+        .page(crate::objects::CATALOGUE, Permission::ManageClients, catalogue::show)
         .page(import::PATH, Permission::ManageClients, import::show)
         .ask_large(
             import::PATH,
@@ -91,6 +94,7 @@ fn routes(routes: Routes) -> Routes {
 }
 
 fn request(visit: &Visit, request: &mut Value) {
+    change::take(request, "product");
     if change::take(request, "protocol") == "ldap" {
         ldap::complete_modes(request);
     }
@@ -107,15 +111,42 @@ fn request(visit: &Visit, request: &mut Value) {
 fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
     let mut fields = fields_of_protocol(visit, client);
     fields.extend(isolation::section(visit, client));
-    fields
+    if client.is_some() || duplicate::original(visit).is_some() {
+        return fields;
+    }
+    let product = catalogue::chosen(visit);
+    let protocol = protocols::of(visit, None).map_or(t("RADIUS or API"), |(_, name)| name);
+    let heading = catalogue::heading(product.as_ref(), protocol);
+    match product.map(|it| it.basis) {
+        None | Some(Basis::Other) => [heading, fields].concat(),
+        Some(basis) => [heading, shortened(fields, basis)].concat(),
+    }
+}
+
+/// Folds all fields but those that a product needs.
+fn shortened(fields: Vec<Field>, basis: Basis) -> Vec<Field> {
+    let mut needed = vec![
+        "name",
+        "networks",
+        "application",
+        "oidc.redirect_uris",
+        "saml.template_host",
+    ];
+    if matches!(basis, Basis::Preset(id) if quorate_devices::preset(id).is_some_and(|it| it.is_for_administrators)) {
+        needed.push("required_groups");
+    }
+    let is_needed =
+        |field: &Field| needed.contains(&field.name()) || field.is_required() || field.name().starts_with("new_portal");
+    let (mut shown, rest): (Vec<_>, Vec<_>) = fields.into_iter().partition(is_needed);
+    shown.push(Field::folded(t("More settings"), rest));
+    shown
 }
 
 fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
     let usual = ClientSettings::default();
     let protocol = protocols::of(visit, client).map(|(name, _)| name);
     let is_blank = client.is_none() && duplicate::original(visit).is_none();
-    let tabs = is_blank.then(|| Field::part(Html::of(protocols::Tabs(protocol.unwrap_or_default()))));
-    let mut fields = Vec::from_iter(tabs);
+    let mut fields = Vec::new();
     let (name, note) = (
         Field::line("name", t("Name")).required(),
         Field::line("note", t("Note")).if_empty(""),
@@ -147,9 +178,10 @@ fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         None => networks,
     };
     fields.extend([name.example("office-firewall"), networks]);
-    let device = match may_use_radius {
-        true => radius::preset(is_blank),
-        false => device_type(),
+    let device = match catalogue::chosen(visit).map(|it| it.basis) {
+        Some(Basis::Preset(id)) if is_blank => Field::hidden("radius.preset", id),
+        _ if may_use_radius => radius::preset(is_blank),
+        _ => device_type(),
     };
     fields.extend([device, note, application, required_groups(), labels]);
     if client.is_none() {
@@ -317,6 +349,7 @@ async fn connect(visit: &Visit, ShownClient { client, secret }: ShownClient) -> 
     visit.show(
         page.part(warnings::of(visit, &client))
             .part(device)
+            .part(catalogue::instructions(visit))
             .part(Html::all(live)),
     )
 }

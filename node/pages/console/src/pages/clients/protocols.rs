@@ -6,14 +6,10 @@ use quorate_core::KeyPurpose;
 use quorate_core::federation::{EntraSettings, NameFormat, OidcSettings, Scope};
 use strum::IntoEnumIterator;
 
+use super::catalogue::{self, Basis};
 use crate::groups;
 use crate::objects::{connections::outbound_fields, duplicate};
 use crate::prelude::*;
-
-/// The links between the forms for a new client.
-#[derive(Template)]
-#[template(path = "pages/clients/protocols.html")]
-pub(super) struct Tabs(pub(super) &'static str);
 
 #[derive(Template)]
 #[template(path = "pages/clients/metadata_file.html")]
@@ -45,6 +41,11 @@ pub(super) fn of(visit: &Visit, client: Option<&Client>) -> Option<(&'static str
             .form
             .filled("protocol")
             .or(visit.query.filled("protocol"))
+            .or_else(|| {
+                catalogue::chosen(visit)
+                    .map(|it| it.protocol)
+                    .filter(|it| !it.is_empty())
+            })
             .or_else(|| of_original(visit))?,
     };
     protocols().into_iter().find(|(name, _)| *name == wanted)
@@ -103,7 +104,7 @@ pub(super) fn fields(visit: &Visit, protocol: &str, client: Option<&Client>) -> 
         ("login", _) => return super::login_page::fields(visit),
         ("duo", _) => return duo(),
         ("oidc", _) => [oidc(visit, client), shared(claim_type())].concat(),
-        ("saml", None) if duplicate::original(visit).is_none() => [new_saml(), second_factor(None)].concat(),
+        ("saml", None) if duplicate::original(visit).is_none() => [new_saml(visit), second_factor(None)].concat(),
         ("saml", _) => [saml(visit, client), second_factor(client), shared(name_format())].concat(),
         _ => entra(),
     };
@@ -225,19 +226,32 @@ fn oidc(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         Field::urls("oidc.post_logout_redirect_uris", t("Redirect URIs after logout")),
         Field::line("oidc.backchannel_logout_uri", t("Back-channel logout URI")).if_empty(""),
     ];
+    let example = match catalogue::chosen(visit).map(|it| it.basis) {
+        Some(Basis::Recipe(uri)) => uri,
+        _ => "app.example.org/callback",
+    };
     vec![
-        Field::urls("oidc.redirect_uris", t("Redirect URIs")).example("https://app.example.org/callback"),
+        Field::urls("oidc.redirect_uris", t("Redirect URIs")).example(format!("https://{example}")),
         Field::folded(t("Client authentication"), authentication),
         Field::folded(t("Tokens"), tokens),
         Field::folded(t("Logout"), logout),
     ]
 }
 
-fn new_saml() -> Vec<Field> {
+fn new_saml(visit: &Visit) -> Vec<Field> {
+    let host = Field::line("saml.template_host", t("Host name for the template")).example("vpn.example.org");
+    if let Some(Basis::Template(template)) = catalogue::chosen(visit).map(|it| it.basis) {
+        // These have the same addresses for every customer.
+        let needs_host = !matches!(template, SamlTemplate::Microsoft365 | SamlTemplate::Aws);
+        let mut fields = vec![Field::hidden("saml.template", template.into_str())];
+        fields.extend(needs_host.then_some(host));
+        fields.push(Field::folded(t("Metadata"), metadata()));
+        return fields;
+    }
     let templates = SamlTemplate::iter().map(|it| (it.into_str(), it.product().text()));
     vec![
         Field::choice("saml.template", t("Template"), templates).or_none("–".text()),
-        Field::line("saml.template_host", t("Host name for the template")).example("vpn.example.org"),
+        host,
         Field::group(t("Metadata"), metadata()),
         Field::folded(t("Without metadata"), addresses()),
     ]

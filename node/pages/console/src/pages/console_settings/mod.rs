@@ -38,7 +38,7 @@ pub(super) fn form(visit: &Visit) -> Form {
         limit("absolute_ms", t("Maximum session length"))
             .by_default(usual.absolute_ms)
             .hint(t("Sessions end this long after sign-in.")),
-        limit("step_up_ms", t("Require step-up after"))
+        limit("step_up_ms", t("Confirm identity after"))
             .by_default(usual.step_up_ms)
             .hint(step_up),
     ];

@@ -2,6 +2,7 @@
 
 use std::cmp::Reverse;
 
+use quorate_analysis::weakest::Fix;
 use quorate_app::nodes::{Heads, Survey, recent_returns};
 
 use super::impaired;
@@ -77,14 +78,32 @@ impl Finding {
     }
 }
 
-/// The sentence on top, and the others.
-pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>) -> (Finding, Vec<Finding>) {
+/// The sentence on top, whether logins work unless that sentence says so, and the other faults.
+pub(super) fn of(
+    visit: &Visit,
+    survey: &Survey,
+    failure_spike: Option<Finding>,
+) -> (Finding, Option<Badge>, Vec<Finding>) {
     let mut found = of_nodes(survey, visit.reader.now_ms);
     let (of_logins, of_other_services) = impaired::findings(&visit.state(), survey);
     found.extend(of_logins);
-    found.extend(of_isolation(visit, survey));
+    let logins = if found.iter().any(|it| it.tone == Tone::Bad) {
+        Badge(Tone::Bad, t("Some logins fail"))
+    } else if failure_spike.is_some() || !isolation::alarms(visit, &survey.status).is_empty() {
+        Badge(Tone::Warning, t("Some logins may fail"))
+    } else {
+        Badge(Tone::Good, t("Logins work"))
+    };
     found.extend(failure_spike);
-    found.extend(of_deadlines(survey));
+    found.extend(of_isolation(visit, survey));
+    if survey.heads() == Heads::Different {
+        let (tone, what, remedy) = words::heads(survey);
+        found.insert(
+            0,
+            Finding::new(tone, what, remedy, "/cluster").noticed(Some(visit.reader.now_ms)),
+        );
+    }
+    let logins = (!found.is_empty()).then_some(logins);
     found.sort_by_key(|finding| Reverse(finding.tone));
     let works = t("Logins work at all sites");
     let first = match found.is_empty() {
@@ -93,10 +112,21 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
     };
     found.extend(of_other_services);
     found.extend(of_upkeep(survey));
-    let unprotected = crate::pages::policy::unprotected_admins(visit).filter(|_| visit.may(Permission::ManagePolicy));
-    found.extend(unprotected.map(|(what, remedy)| Finding::new(Tone::Warning, what, remedy, "/policy")));
-    (first, found)
+    (first, logins, found)
 }
+
+/// What an administrator should decide or do, although nothing is broken.
+pub(super) fn tasks(visit: &Visit, survey: &Survey, ways_in: Option<Finding>) -> Html {
+    let mut tasks = Vec::from_iter(ways_in.into_iter().chain(of_deadlines(survey)));
+    let unprotected = crate::pages::policy::unprotected_admins(visit).filter(|_| visit.may(Permission::ManagePolicy));
+    tasks.extend(unprotected.map(|(what, remedy)| Finding::new(Tone::Neutral, what, remedy, "/policy")));
+    let is_empty = tasks.is_empty();
+    Card::new(t("Tasks")).part(Html::of(Tasks(tasks))).only_if(!is_empty)
+}
+
+#[derive(Template)]
+#[template(path = "pages/home/tasks.html")]
+struct Tasks(Vec<Finding>);
 
 /// A device that was set up before the cluster grew may know only one node, and no node can tell.
 fn margin(visit: &Visit, survey: &Survey) -> Text {
@@ -114,24 +144,35 @@ fn margin(visit: &Visit, survey: &Survey) -> Text {
 pub(super) async fn of_ways_in(visit: &Visit) -> Option<Finding> {
     let analysis = &visit.services.administrator.analysis;
     let found = analysis.known_weakest_ways(visit.actor()).await?;
-    let count = found.ways.iter().filter(|way| way.is_single_factor()).count();
-    if count == 0 && found.unexamined_users > 0 {
+    let causes = quorate_analysis::weakest::causes(&found.ways);
+    if let Some(cause) = causes.first().filter(|it| it.ways[0].is_single_factor()) {
+        let state = visit.state();
+        let client = state.client(cause.ways[0].client).map_or("console", |it| &it.name);
         let (what, remedy) = (
-            ways_in::left_out(found.unexamined_users),
-            t("Open the report for the current result."),
+            ways_in::single_factor(cause.users, client),
+            t("See which settings fix this."),
         );
-        return Some(Finding::new(Tone::Neutral, what, remedy, ways_in::PATH));
+        // Proxied users and computers are not counted. Any other way without users waits for the first new user.
+        let is_relayed = matches!(
+            cause.ways[0].fix(),
+            Some(Fix::ProxiedRealms(_) | Fix::Computers(_) | Fix::MacBypass(_) | Fix::ExemptDns(_))
+        );
+        let tone = if cause.users > 0 || is_relayed {
+            Tone::Warning
+        } else {
+            Tone::Neutral
+        };
+        return Some(Finding::new(tone, what, remedy, ways_in::PATH));
     }
-    let (what, remedy) = (ways_in::single_factor(count as u64), t("See which settings fix this."));
-    (count > 0).then(|| Finding::new(Tone::Warning, what, remedy, ways_in::PATH))
+    let (what, remedy) = (
+        ways_in::left_out(found.unexamined_users),
+        t("Open the report for the current result."),
+    );
+    (found.unexamined_users > 0).then(|| Finding::new(Tone::Neutral, what, remedy, ways_in::PATH))
 }
 
 fn of_nodes(survey: &Survey, now_ms: u64) -> Vec<Finding> {
     let mut found = Vec::new();
-    if survey.heads() == Heads::Different {
-        let (tone, what, remedy) = words::heads(survey);
-        found.push(Finding::new(tone, what, remedy, "/cluster").noticed(Some(now_ms)));
-    }
     for node in &survey.nodes {
         let Some((what, remedy)) = words::trouble(node) else {
             continue;
@@ -170,7 +211,7 @@ fn of_deadlines(survey: &Survey) -> Vec<Finding> {
     let firing = survey.reports().flat_map(|(_, report)| &report.alerts.firing);
     let findings = firing.filter(|it| it.rule == DEADLINE_RULE).map(|alert| {
         Finding::new(
-            Tone::Warning,
+            Tone::Neutral,
             condition(DEADLINE_RULE),
             alert.message.text(),
             "/rollout",

@@ -1,4 +1,4 @@
-//! The sentence on top of Home, and what else there is to do. It updates itself when an alarm starts or ends.
+//! The sentence on top of Home, and the other faults. It updates itself when an alarm starts or ends.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -16,6 +16,7 @@ use crate::prelude::*;
 pub(super) struct Headline {
     symbol: &'static str,
     first: Finding,
+    logins: Html,
     margin: Html,
     others: Vec<Finding>,
     /// Changes with the findings; none if the headline is not updated.
@@ -32,23 +33,24 @@ impl Headline {
         Self {
             symbol: "search",
             first,
+            logins: Html::default(),
             margin: Html::default(),
             others: Vec::new(),
             digest: None,
         }
     }
 
-    pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>, ways_in: Option<Finding>) -> Self {
-        let (first, mut others) = findings::of(visit, survey, failure_spike);
+    pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>) -> Self {
+        let (first, logins, others) = findings::of(visit, survey, failure_spike);
         let mut hasher = DefaultHasher::new();
         words::spare_nodes(survey).hash(&mut hasher);
         for finding in others.iter().chain([&first]) {
             (finding.tone.name(), &finding.address, finding.since_ms).hash(&mut hasher);
         }
-        others.extend(ways_in);
         Self {
             symbol: first.tone.name(),
             first,
+            logins: Html::all(logins),
             margin: words::margin_warning(survey),
             others,
             digest: Some(hasher.finish()),
@@ -64,10 +66,9 @@ impl Headline {
 pub(super) async fn update(visit: Visit) -> Outcome {
     let (survey, spike) = tokio::join!(visit.survey(), logins::failure_spike(&visit));
     let survey = survey?;
-    let mut headline = Headline::of(&visit, &survey, spike.ok().and_then(|(finding, _)| finding), None);
+    let headline = Headline::of(&visit, &survey, spike.ok().and_then(|(finding, _)| finding));
     if headline.digest == visit.query.get("shown").parse().ok() {
         return Ok(StatusCode::NO_CONTENT.into_response());
     }
-    headline.others.extend(findings::of_ways_in(&visit).await);
     visit.fragment(Html::of(headline).and(services::cards(&visit, &survey)))
 }

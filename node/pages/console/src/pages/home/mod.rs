@@ -70,9 +70,10 @@ async fn show(visit: Visit) -> Outcome {
     let (survey, (people, invite)) = (survey?, people?);
     let (rising, failure_spike) = failure_spike.unwrap_or_else(|refused| (None, unreadable(refused)));
     let page = page
-        .part(Html::of(Headline::of(&visit, &survey, rising, ways_in)))
+        .part(Html::of(Headline::of(&visit, &survey, rising)))
         .part(disowned)
         .part(failure_spike)
+        .part(findings::tasks(&visit, &survey, ways_in))
         .part(super::setup::checklist(&visit, &survey))
         .part(Html::all(super::directories::unsynchronised(&visit)))
         .part(people.and(chores(&visit, &survey)).within("home-tiles"))
@@ -126,5 +127,5 @@ fn shortcuts(visit: &Visit) -> Html {
     let kinds = [quorate_core::ConfiguredKind::Client, quorate_core::ConfiguredKind::Rule].into_iter();
     let kinds = kinds.filter(|kind| visit.may(kind.permission()));
     let kinds = kinds.filter_map(|kind| crate::objects::kind(visit.menu, kind));
-    Html::all(kinds.map(|kind| Link::new(&kind.titles().add, format!("{}/new", kind.path())).class("button")))
+    Html::all(kinds.map(|kind| Link::new(&kind.titles().add, kind.start_of_adding()).class("button")))
 }

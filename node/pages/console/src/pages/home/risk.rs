@@ -47,7 +47,12 @@ pub(super) fn card(visit: &Visit, counts: &RiskCounts, period: &Values) -> Html 
         )
     });
     let outcomes = vec![
-        share(RiskClass::SteppedUp, t("Accepted after a step-up"), "accepted", period),
+        share(
+            RiskClass::SteppedUp,
+            t("Accepted with an extra factor"),
+            "accepted",
+            period,
+        ),
         share(RiskClass::Refused, t("Rejected because of risk"), "rejected", period),
     ];
     let columns = [levels.collect(), outcomes].map(|shares| Html::of(Shares(shares)));

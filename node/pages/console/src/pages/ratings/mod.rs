@@ -81,12 +81,12 @@ pub(crate) fn action(action: RiskAction) -> Text {
     match action {
         RiskAction::Observed => t("Observed only"),
         RiskAction::Unchanged => t("No additional factor required"),
-        RiskAction::SteppedUp => t("Step-up required"),
+        RiskAction::SteppedUp => t("Extra factor required"),
         RiskAction::Refused => t("Rejected"),
-        RiskAction::RefusedWithoutToken => t("Rejected, because the user has no token for the step-up"),
-        RiskAction::AllowedWithoutToken => t("Step-up skipped, because the user has no token for it"),
-        RiskAction::RefusedWithoutPrompt => t("Rejected, because the client cannot show the step-up"),
-        RiskAction::AllowedWithoutPrompt => t("Step-up skipped, because the client cannot show it"),
+        RiskAction::RefusedWithoutToken => t("Rejected, because the user has no token for the extra factor"),
+        RiskAction::AllowedWithoutToken => t("Extra factor skipped, because the user has no token for it"),
+        RiskAction::RefusedWithoutPrompt => t("Rejected, because the client cannot ask for the extra factor"),
+        RiskAction::AllowedWithoutPrompt => t("Extra factor skipped, because the client cannot ask for it"),
     }
 }
 

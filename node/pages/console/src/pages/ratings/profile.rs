@@ -96,7 +96,8 @@ fn trip_form(visit: &Visit, user: UserId) -> Result<Form, Refused> {
 }
 
 fn trip_page(user: &User, form: Form) -> Page {
-    let lead = t("During the trip, these countries do not count as new. An unknown device can still need a step-up.");
+    let lead =
+        t("During the trip, these countries do not count as new. An unknown device can still need an extra factor.");
     users::page_under(user, t("Announce a trip")).lead(lead).part(form)
 }
 

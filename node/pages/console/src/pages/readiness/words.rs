@@ -67,7 +67,7 @@ pub(crate) fn cause(state: &State, obstacle: Obstacle) -> Text {
             id,
         ),
         Obstacle::NoStepUpPrompt(id) => application(
-            t("The application {name} needs a step-up, and the client cannot ask for it."),
+            t("The application {name} needs an extra factor, and the client cannot ask for it."),
             id,
         ),
         Obstacle::ApplicationDisabled(id) => application(t("The application {name} is disabled."), id),

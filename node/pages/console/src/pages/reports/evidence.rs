@@ -22,9 +22,16 @@ pub(super) async fn download(visit: Visit) -> Outcome {
         return page(&visit, form(&visit).error("last", problem));
     };
     let call = visit.api(EXPORT_EVIDENCE).query("since_ms", since_ms);
-    let file = call.query("until_ms", until_ms).file().await?;
-    let name = format!("evidence-{first}-to-{last}.tar");
-    Ok(protect::download(&name, "application/x-tar", file))
+    let (format, media_type) = match visit.form.get("format") {
+        "zip" => ("zip", "application/zip"),
+        _ => ("tar", "application/x-tar"),
+    };
+    let file = call.query("until_ms", until_ms).query("format", format).file().await?;
+    Ok(protect::download(
+        &format!("evidence-{first}-to-{last}.{format}"),
+        media_type,
+        file,
+    ))
 }
 
 fn page(visit: &Visit, form: Form) -> Outcome {
@@ -45,6 +52,7 @@ fn form(visit: &Visit) -> Form {
     let fields = vec![
         Field::day("first", t("First day")).initially(first).required(),
         Field::day("last", t("Last day")).initially(last).required(),
+        Field::choice("format", t("Format"), [("zip", "ZIP".text()), ("tar", "tar".text())]),
     ];
     Form::new(visit, PATH, t("Download the evidence"), fields)
 }

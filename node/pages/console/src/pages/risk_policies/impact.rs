@@ -50,7 +50,10 @@ pub(super) fn of(answer: &RiskWhatIfAnswer, buttons: Html) -> Html {
         reasons: Table::new([t("Effect"), t("Logins"), t("Share")], reasons),
         levels: Table::new([t("Risk level"), t("Logins"), t("Share")], levels),
         users: users(answer),
-        scores: Table::new([t("Score"), t("Unchanged"), t("Stepped up"), t("Rejected")], scores),
+        scores: Table::new(
+            [t("Score"), t("Unchanged"), t("With an extra factor"), t("Rejected")],
+            scores,
+        ),
     };
     Html::of(impact).and(left_out(answer))
 }
@@ -59,7 +62,7 @@ pub(super) fn of(answer: &RiskWhatIfAnswer, buttons: Html) -> Html {
 pub(super) fn series(outcomes: RiskOutcomes) -> [(&'static str, Text, u64); 3] {
     [
         ("picker-unchanged", t("Unchanged"), outcomes.unchanged),
-        ("picker-stepped", t("Stepped up"), outcomes.stepped_up),
+        ("picker-stepped", t("With an extra factor"), outcomes.stepped_up),
         ("picker-refused", t("Rejected"), outcomes.refused),
     ]
 }
@@ -81,7 +84,7 @@ fn users(answer: &RiskWhatIfAnswer) -> Html {
     let columns = [
         t("User"),
         t("Logins"),
-        t("Stepped up"),
+        t("With an extra factor"),
         t("Rejected"),
         t("Example login"),
     ];

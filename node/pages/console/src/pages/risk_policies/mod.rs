@@ -62,12 +62,20 @@ fn fields(_: &Visit, _: Option<&RiskPolicy>) -> Vec<Field> {
     let choices = || {
         [
             ("refuse", t("Reject the login")),
-            ("allow", t("Allow without a step-up")),
+            ("allow", t("Allow without the extra factor")),
         ]
     };
     let fallbacks = vec![
-        Field::choice("without_token", t("The user has no token for a step-up"), choices()),
-        Field::choice("without_prompt", t("The client cannot ask for a step-up"), choices()),
+        Field::choice(
+            "without_token",
+            t("The user has no token for the extra factor"),
+            choices(),
+        ),
+        Field::choice(
+            "without_prompt",
+            t("The client cannot ask for the extra factor"),
+            choices(),
+        ),
     ];
     vec![
         Field::line("name", t("Name")).example("standard").required(),
@@ -75,7 +83,7 @@ fn fields(_: &Visit, _: Option<&RiskPolicy>) -> Vec<Field> {
         Field::switch("notify", t("Notify users of logins from a new place"))
             .initially(default.notifies)
             .hint(t("Only while the policy is enforced.")),
-        Field::group(t("If a step-up is not possible"), fallbacks),
+        Field::group(t("If the extra factor is not possible"), fallbacks),
         Field::folded(t("Thresholds"), thresholds),
     ]
 }

@@ -92,7 +92,7 @@ fn buttons(policy: &RiskPolicy, draft: [u8; 3]) -> Html {
     };
     let is_changed = draft != saved(policy);
     let enforce = button(t("Enforce these thresholds")).with("enforce", 1).confirmed(t(
-        "Enforce this policy? Low and Moderate logins will need a step-up, and High logins will be rejected.",
+        "Enforce this policy? Low and Moderate logins will need an extra factor, and High logins will be rejected.",
     ));
     let reset = Link::new(
         t("Reset to {thresholds}").with("thresholds", in_one_line(policy)),

@@ -11,12 +11,14 @@ use crate::groups;
 use crate::prelude::*;
 
 const PATH: &str = "/rollout";
+const REMOVE: &str = "/rollout/remove";
 
 pub(super) fn routes(routes: Routes) -> Routes {
     let preview = |action: UserAction| move |visit: Visit| missing::preview(visit, action);
     routes
         .page(PATH, Permission::ReadUsers, |visit| show(visit, None))
         .dangerous(PATH, Permission::ManageApplications, save)
+        .dangerous(REMOVE, Permission::ManageApplications, deadline::remove)
         .page("/rollout/invite", Permission::ManageUsers, preview(UserAction::Invite))
         .page("/rollout/remind", Permission::ManageUsers, preview(UserAction::Remind))
         .dangerous("/people/{id}/extend", Permission::ManageUsers, missing::extend)
@@ -66,6 +68,10 @@ async fn form_card(visit: &Visit, refused: Option<&Refused>) -> Html {
 }
 
 async fn save(visit: Visit) -> Outcome {
+    if let Some(question) = deadline::question(&visit).await {
+        let card = Card::new(t("Set a deadline")).part(deadline::form(&visit).part(question));
+        return visit.show(Page::new(t("Roll-out")).part(card));
+    }
     match deadline::set(&visit).await {
         Ok(()) => visit.done(PATH, t("Saved.")),
         Err(refused) => show(visit, Some(refused)).await,
@@ -84,6 +90,7 @@ struct Bar {
     deadline: Html,
     count: Html,
     percent: usize,
+    remove: Html,
 }
 
 fn chart(visit: &Visit, cohorts: &[Cohort]) -> Card {
@@ -101,11 +108,23 @@ fn chart(visit: &Visit, cohorts: &[Cohort]) -> Card {
                     .with("total", total)
                     .html(),
             },
+            remove: Html::all(
+                cohort
+                    .group
+                    .as_deref()
+                    .map(|group| remove(visit, cohort.application, group)),
+            ),
             percent: cohort.enrolled * 100 / total.max(1),
         }
     };
     let bars = cohorts.iter().map(bar).collect();
     Card::new(t("Enrolment by group")).part(Html::of(Bars { bars }))
+}
+
+fn remove(visit: &Visit, application: ApplicationId, group: &str) -> Html {
+    let button = Action::new(t("Remove the deadline"), REMOVE).class("quiet small");
+    let button = button.with("application", application).with("group", group);
+    button.only_if(visit.may(Permission::ManageApplications))
 }
 
 /// A link for those who may see the application, whose form changes and removes its dates.

@@ -1,14 +1,11 @@
 //! The weakest ways into each client.
 
-use std::collections::BTreeSet;
-
 use quorate_api::{WayIn, WaysIn};
 use quorate_core::Role;
 use strum::IntoEnumIterator;
 
-use crate::limits;
 use crate::prelude::*;
-use crate::ways_in::{PATH, chain, left_out, rest, single_factor, unexamined, users, words};
+use crate::ways_in::{PATH, chain, left_out, single_factor, unexamined, users_of, with_instances, words};
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes.page(PATH, Permission::ReadConfiguration, show)
@@ -26,7 +23,6 @@ async fn show(visit: Visit) -> Outcome {
     if visit.is_export() {
         return export(&visit).await;
     }
-    let offset: u64 = visit.query.get("offset").parse().unwrap_or(0);
     let lead = t("The minimum that an attacker needs to log in to each client, and the settings that prevent it.");
     let filters = Html::of(Filters {
         query: visit.query.clone(),
@@ -34,7 +30,7 @@ async fn show(visit: Visit) -> Outcome {
         names_users: visit.may(Permission::ReadUsers),
     });
     let page = Page::new(t("Weakest ways in")).lead(lead).part(filters);
-    let found = match find(&visit, offset, limits::WAYS_PER_PAGE).await {
+    let found = match find(&visit, 0, 1).await {
         Err(refused) if refused.kind == ProblemKind::NotFound => {
             return visit.show(page.part(Notice::warning(t("No client or user has this name."))));
         }
@@ -42,8 +38,12 @@ async fn show(visit: Visit) -> Outcome {
     };
     let page = page.part(summary(&found)).part(unexamined(&found));
     let page = page.without_table_exports().action(visit.export_button());
-    let cards = cards(&visit, &found.ways);
-    visit.show(page.part(cards).part(pager(&visit, &found, offset)))
+    let cards = [
+        (t("One credential is enough"), true),
+        (t("Several credentials are needed"), false),
+    ];
+    let cards = cards.map(|(title, is_single)| card(&visit, title, &found, is_single));
+    visit.show(page.part(Html::all(cards)))
 }
 
 async fn find(visit: &Visit, offset: u64, limit: u64) -> Result<WaysIn, Refused> {
@@ -63,7 +63,7 @@ async fn export(visit: &Visit) -> Outcome {
                 &way.client,
                 chain(way),
                 words::role(way),
-                users(visit, way),
+                users_of(visit, way.users, way),
                 fixes(way)
             ]);
         }
@@ -84,22 +84,29 @@ fn summary(found: &WaysIn) -> Html {
         (_, 0) if found.unexamined_users > 0 => Html::default(),
         (0, _) => t("No way in was found.").within("empty"),
         (_, 0) => Notice::good(t("Every way in that was found requires two credentials or a passkey.")).html(),
-        (_, count) => Notice::warning(single_factor(count)).html(),
+        _ => Html::all(
+            found
+                .causes
+                .first()
+                .map(|it| Notice::warning(single_factor(it.users, &it.widest.client))),
+        ),
     }
 }
 
-/// One card for each client, in the order of their weakest ways.
-fn cards(visit: &Visit, ways: &[WayIn]) -> Html {
-    let mut seen = BTreeSet::new();
-    let firsts = ways.iter().filter(|way| seen.insert(&way.client_id));
-    Html::all(firsts.map(|first| {
-        let rows = ways.iter().filter(|way| way.client_id == first.client_id);
-        let rows = rows.map(|way| [chain(way), words::role(way).html(), users(visit, way), fixes(way)]);
-        let table = Table::new([t("Way in"), t("Role"), t("Users"), t("How to fix it")], rows);
-        let badge = Badge(Tone::Warning, t("Single credential")).only_if(first.single_factor);
-        let table = table.within("weakest-ways");
-        Card::new(&first.client).action(badge).part(table)
-    }))
+/// One row for each cause.
+fn card(visit: &Visit, title: Text, found: &WaysIn, is_single: bool) -> Html {
+    let causes = Vec::from_iter(found.causes.iter().filter(|it| it.widest.single_factor == is_single));
+    let rows = causes.iter().map(|it| {
+        [
+            with_instances(it),
+            users_of(visit, it.users, &it.widest),
+            fixes(&it.widest),
+        ]
+    });
+    let table = Table::new([t("Way in"), t("Users"), t("How to fix it")], rows);
+    Card::new(title)
+        .part(table.within("weakest-ways"))
+        .only_if(!causes.is_empty())
 }
 
 /// A link to each setting that breaks the chain.
@@ -111,13 +118,4 @@ fn fixes(way: &WayIn) -> Html {
         true => None::<Text>.html(),
         false => Html::all(fixes.into_iter().map(words::fix)).within("weakest-fixes"),
     }
-}
-
-fn pager(visit: &Visit, found: &WaysIn, offset: u64) -> Html {
-    let link = |label, offset: u64| Link::new(label, visit.query.with("offset", offset).at(PATH)).class("button small");
-    let listed = offset + found.ways.len() as u64;
-    let previous = (offset > 0).then(|| link(t("Previous"), offset.saturating_sub(limits::WAYS_PER_PAGE)));
-    let next = (listed < found.total).then(|| link(t("Next"), listed));
-    let links = Html::all(previous.into_iter().chain(next));
-    links.and(rest(found.total.saturating_sub(listed))).within("row small")
 }

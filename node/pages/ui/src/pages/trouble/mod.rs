@@ -36,11 +36,13 @@ impl Held {
 
 pub fn page(refused: &Refused, browser: &Browser) -> Page {
     if let Some(lockouts) = &refused.lockouts {
-        let mut held = Held::of(browser);
-        held.values.add("allow_lockout", 1);
-        return Page::new(t("Lock out users?"))
-            .part(form::locked_out(lockouts))
-            .part(Html::of(held));
+        let (mut held, (name, _, why)) = (Held::of(browser), form::confirmation(lockouts, &*browser.frame));
+        held.values.add(name, 1);
+        let title = match lockouts.weakened {
+            Some(_) => t("Weaken logins?"),
+            None => t("Lock out users?"),
+        };
+        return Page::new(title).part(why).part(Html::of(held));
     }
     let status = StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let errors = refused.errors.iter().map(|error| about(&error.field, error));
