@@ -25,7 +25,7 @@ pub(crate) fn settle(import: &mut Import, as_passwords: bool) {
         if verifier.is_of_empty_text(&mut memory) {
             continue;
         }
-        // The PIN of a token that is out of use may be known to whoever has that token.
+        // The PIN of a token that is out of use may be known to anyone who has that token.
         if as_passwords && token.enabled && token.owner.is_some() {
             token.pin_hash = Some(text);
         } else {

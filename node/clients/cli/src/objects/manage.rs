@@ -263,7 +263,10 @@ impl Session<'_> {
                 .await?;
             let object = Creation::<K>::object(&mut created);
             object.advise(&self.api()?, settings, true).await;
-            if let Some(next) = object.next_step().filter(|_| self.context.format == Format::Text) {
+            // Advice is for people, and scripts ask for JSON.
+            if self.context.format == Format::Text
+                && let Some(next) = object.next_step()
+            {
                 remark(format!("\nNext, {}", next.replace("{}", &quoted(object.name()))));
             }
         }

@@ -54,16 +54,19 @@ pub(super) fn strength_named(name: &str) -> Option<Strength> {
     NAMES.iter().find(|it| it.0 == name).map(|it| it.1)
 }
 
+fn meets(strength: Strength, name: &str) -> bool {
+    strength_named(name).is_some_and(|asked| asked <= strength)
+}
+
 /// The first of the requested names that a strength meets.
 pub(super) fn first_met(strength: Strength, requested: &[String]) -> Option<&str> {
-    let is_met = |name: &&str| strength_named(name).is_some_and(|asked| asked <= strength);
-    requested.iter().map(String::as_str).find(is_met)
+    requested.iter().map(String::as_str).find(|name| meets(strength, name))
 }
 
 /// The requested name if the strength meets it, and otherwise the strength's own.
 pub(super) fn acr(strength: Strength, requested: Option<&str>) -> &str {
     match requested {
-        Some(name) if strength_named(name).is_some_and(|asked| asked <= strength) => name,
+        Some(name) if meets(strength, name) => name,
         _ => strength.acr(),
     }
 }

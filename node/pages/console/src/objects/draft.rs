@@ -56,11 +56,7 @@ impl<K: ConfiguredObject> Kind<K> {
             return Some(form);
         }
         let (test, form) = (self.hooks.connection.as_ref()?, self.form(visit, object));
-        // The questions about lockouts and weaker logins come only after the test has passed or was overruled.
-        let is_settled = ["untested", "allow_lockout", "allow_weaker"]
-            .iter()
-            .any(|name| visit.form.has(name));
-        if is_settled || form.unchanged(&object, test.covers) {
+        if review::is_test_settled(visit) || form.unchanged(&object, test.covers) {
             return None;
         }
         match self.steps(visit, test, object, &form).await {

@@ -13,7 +13,13 @@ struct SaveAnyway;
 
 /// Whether the administrator has overruled the warnings, or answers a question that comes after them.
 pub(crate) fn is_overruled(visit: &Visit) -> bool {
-    ["warned", "untested", "allow_lockout", "allow_weaker"]
+    visit.form.has("warned") || is_test_settled(visit)
+}
+
+/// Whether the connection test has passed or was overruled. The questions about lockouts and weaker logins come only
+/// after that.
+pub(super) fn is_test_settled(visit: &Visit) -> bool {
+    ["untested", "allow_lockout", "allow_weaker"]
         .iter()
         .any(|name| visit.form.has(name))
 }

@@ -30,10 +30,11 @@ impl FoundEntries {
             ..Self::default()
         };
         for it in listed {
+            let id = it.id_in(state);
             found.add(
-                listed_group(state.level(), &it.name, &it.dn, it.id_in(state)),
+                listed_group(state.level(), &it.name, &it.dn, id),
                 &it.dn,
-                it.id_in(state),
+                id,
                 EntryMembers::Unseen,
             );
         }

@@ -87,15 +87,19 @@ pub(super) fn of(
     let mut found = of_nodes(survey, visit.reader.now_ms);
     let (of_logins, of_other_services) = impaired::findings(&visit.state(), survey);
     found.extend(of_logins);
+    let alarms = isolation::alarms(visit, &survey.status);
     let logins = if found.iter().any(|it| it.tone == Tone::Bad) {
         Badge(Tone::Bad, t("Some logins fail"))
-    } else if failure_spike.is_some() || !isolation::alarms(visit, &survey.status).is_empty() {
+    } else if failure_spike.is_some() || !alarms.is_empty() {
         Badge(Tone::Warning, t("Some logins may fail"))
     } else {
         Badge(Tone::Good, t("Logins work"))
     };
     found.extend(failure_spike);
-    found.extend(of_isolation(visit, survey));
+    for (what, meaning) in alarms {
+        found.push(Finding::new(Tone::Warning, what, meaning, isolation::PATH));
+    }
+    found.extend(of_returns(visit));
     if survey.heads() == Heads::Different {
         let (tone, what, remedy) = words::heads(survey);
         found.insert(
@@ -190,10 +194,8 @@ fn of_nodes(survey: &Survey, now_ms: u64) -> Vec<Finding> {
     found
 }
 
-fn of_isolation(visit: &Visit, survey: &Survey) -> Vec<Finding> {
-    let alarms = isolation::alarms(visit, &survey.status).into_iter();
-    let mut found =
-        Vec::from_iter(alarms.map(|(what, meaning)| Finding::new(Tone::Warning, what, meaning, isolation::PATH)));
+fn of_returns(visit: &Visit) -> Vec<Finding> {
+    let mut found = Vec::new();
     for report in recent_returns(&visit.state(), visit.reader.now_ms) {
         let (tone, rule) = match (report.reused_codes, report.withdrawn, report.lost_entries) {
             (0, 0, 0) => continue,

@@ -57,7 +57,10 @@ fn applications(state: &State) -> (Vec<(String, Text)>, bool) {
 
 /// Asks before a deadline is set for a group that cannot be found.
 pub(super) async fn question(visit: &Visit) -> Option<Html> {
-    let group = visit.form.filled("group").filter(|_| !review::is_overruled(visit))?;
+    if review::is_overruled(visit) {
+        return None;
+    }
+    let group = visit.form.filled("group")?;
     let warnings = groups::warnings(visit, &[group.trim().to_owned()]).await;
     review::question(warnings.into_iter().map(|(_, text)| Notice::warning(text)).collect())
 }
