@@ -87,6 +87,8 @@ impl Capability {
 pub struct Capabilities(u32);
 
 impl Capabilities {
+    pub(super) const ALL: Self = Self(u32::MAX);
+
     /// Whether the set contains the thing.
     pub fn contains(self, thing: Capability) -> bool {
         self.0 & (1 << thing as u32) != 0
@@ -106,6 +108,12 @@ impl Capabilities {
     #[must_use]
     pub fn with(self, more: impl IntoIterator<Item = Capability>) -> Capabilities {
         Capabilities(more.into_iter().fold(self.0, |bits, thing| bits | 1 << thing as u32))
+    }
+
+    /// The things of both sets.
+    #[must_use]
+    pub(super) fn union(self, other: Capabilities) -> Capabilities {
+        Capabilities(self.0 | other.0)
     }
 
     /// Every subset. Each comes after all of its own subsets.

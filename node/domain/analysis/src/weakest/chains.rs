@@ -19,13 +19,16 @@ use crate::weakest::{
 /// whether it opens the user's role, and its ceiling.
 type Progress = (bool, Vec<(CodeKind, u8, bool, bool, Option<Strength>)>);
 
+/// The number of a position's things, of its steps, and of the positions that were added before it.
+type Turn = (u32, usize, usize);
+
 struct Chains<'a> {
     intruder: &'a Intruder<'a>,
     /// The scopes of a helpdesk that reaches the user, if there is one.
     helpdesk: Option<Limit<'a>>,
     /// Positions that are still to be explored, the one with the fewest things and steps first.
-    open: BTreeMap<(u32, usize, usize), Position>,
-    seen: BTreeMap<Progress, Vec<Capabilities>>,
+    open: BTreeMap<Turn, Position>,
+    seen: BTreeMap<Progress, Vec<(Capabilities, Turn)>>,
     added: usize,
 }
 
@@ -57,6 +60,9 @@ impl Chains<'_> {
     /// Keeps a position, unless as much was gained with fewer things.
     fn add(&mut self, position: Position) {
         let (state, gains, things) = (&position.state, &position.gains, &position.things);
+        if !self.intruder.can_have(*things) {
+            return;
+        }
         let look = |token: &Arc<Token>| {
             let is_gained = gains.tokens.contains(&token.id);
             let opens_role = state
@@ -73,12 +79,16 @@ impl Chains<'_> {
         let mut tokens = Vec::from_iter(state.tokens_of(position.user).map(look));
         tokens.sort();
         let seen = self.seen.entry((gains.has_password, tokens)).or_default();
-        if !seen.iter().any(|fewer| things.includes(*fewer)) {
-            seen.push(*things);
-            self.added += 1;
-            self.open
-                .insert((things.len(), position.steps.len(), self.added), position);
+        if seen.iter().any(|(fewer, _)| things.includes(*fewer)) {
+            return;
         }
+        for (_, superseded) in seen.extract_if(.., |(more, _)| more.includes(*things)) {
+            self.open.remove(&superseded);
+        }
+        let turn = (things.len(), position.steps.len(), self.added);
+        seen.push((*things, turn));
+        self.open.insert(turn, position);
+        self.added += 1;
     }
 
     fn explore(&mut self, at: &Position) -> Option<()> {
@@ -104,10 +114,10 @@ impl Chains<'_> {
                         entry.strength,
                     );
                     let things = at.things_after(entry.step, entry.things);
-                    if tried
+                    let is_tried = tried
                         .iter()
-                        .any(|(known, fewer)| *known == gain && things.includes(*fewer))
-                    {
+                        .any(|(known, fewer)| *known == gain && things.includes(*fewer));
+                    if is_tried || !intruder.can_have(things) {
                         continue;
                     }
                     tried.push((gain, things));
@@ -169,7 +179,7 @@ impl Chains<'_> {
                     }
                 };
                 for factor in factors {
-                    let mut next = at.after(by.step(Action::Reset(profile.id), Some(fix)), pin.with(factor.iter()));
+                    let mut next = at.after(by.step(Action::Reset(profile.id), Some(fix)), pin.union(factor));
                     next.gains.has_password = true;
                     let mut changed = state.after_reset(profile, user, !needs_no_factor);
                     // Staff can reset only with a factor that opens their role, so the new password does too.
@@ -185,6 +195,9 @@ impl Chains<'_> {
     /// Takes each action of the helpdesk that the chain does not have yet.
     fn try_helpdesk(&mut self, at: &Position, user: &User) {
         let Some(scopes) = self.helpdesk else { return };
+        if !self.intruder.can_have(at.things.with([Capability::Helpdesk])) {
+            return;
+        }
         let new = |kind, number| at.new_token(at.next_token(number), user.id, kind);
         let temporary = TokenKind::Temporary {
             uses: 1,

@@ -83,11 +83,11 @@ pub(super) fn keep_helpful(state: &State, ways: &mut [Way], trials: &Search) {
             drafts.push((fix, fix.draft(state, trials)));
             drafts.len() - 1
         });
-        let clients = indexes.iter().map(|index| ways[*index].client).collect();
+        let tried = Vec::from_iter(indexes.iter().map(|index| &ways[*index]));
         let remaining = drafts[place]
             .1
             .as_ref()
-            .and_then(|draft| remaining(draft, user, clients, trials));
+            .and_then(|draft| remaining(draft, user, &tried, trials));
         let stays = |index: &usize| {
             remaining
                 .as_ref()
@@ -103,13 +103,14 @@ pub(super) fn keep_helpful(state: &State, ways: &mut [Way], trials: &Search) {
     }
 }
 
-/// The user's ways into these clients. None if the budget runs out.
-fn remaining(draft: &State, user: Option<UserId>, clients: BTreeSet<ClientId>, trials: &Search) -> Option<Vec<Way>> {
+/// The user's ways that could be the same as one of these. None if the budget runs out.
+fn remaining(draft: &State, user: Option<UserId>, tried: &[&Way], trials: &Search) -> Option<Vec<Way>> {
     let impact = Impact {
         users: Some(BTreeSet::from_iter(user)),
-        clients: Some(clients),
+        clients: Some(tried.iter().map(|way| way.client).collect()),
     };
-    let found = (!trials.is_exhausted()).then(|| trials.run(draft, None, &impact))?;
+    let within = Vec::from_iter(BTreeSet::from_iter(tried.iter().map(|way| way.things)));
+    let found = (!trials.is_exhausted()).then(|| trials.run_within(draft, None, &impact, &within))?;
     (found.unexamined_users == 0).then(|| [found.ways, relayed::ways(draft, None)].concat())
 }
 

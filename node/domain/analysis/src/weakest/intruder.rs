@@ -24,6 +24,8 @@ pub(super) struct Intruder<'a> {
     pub copies: usize,
     /// Ceilings multiply the positions, so enrolled tokens get them only if a login depends on them.
     pub tracks_ceilings: bool,
+    /// The intruder has one of these sets of things at most.
+    within: &'a [Capabilities],
     /// How many more plans may be made.
     budget: &'a Cell<u64>,
 }
@@ -32,7 +34,7 @@ pub(super) struct Intruder<'a> {
 pub(super) type Chain = (Capabilities, Vec<Step>);
 
 impl<'a> Intruder<'a> {
-    pub fn new(state: &'a State, now_ms: u64, budget: &'a Cell<u64>) -> Self {
+    pub fn new(state: &'a State, now_ms: u64, within: &'a [Capabilities], budget: &'a Cell<u64>) -> Self {
         let sources = groups(&[state], |client| gives_credentials(state, client));
         Intruder {
             state,
@@ -45,8 +47,13 @@ impl<'a> Intruder<'a> {
             admins: Holders::of(state, Role::Admin),
             copies: state.applications().map(|it| it.codes().len()).fold(1, usize::max),
             tracks_ceilings: reads_ceilings(state),
+            within,
             budget,
         }
+    }
+
+    pub fn can_have(&self, things: Capabilities) -> bool {
+        self.within.iter().any(|most| most.includes(things))
     }
 
     /// Outside portals and the console, only a first token can be enrolled.

@@ -91,9 +91,10 @@ fn logins_by<'a>(
                 .iter()
                 .filter(|_| question.client.checks_password() && !plan.has_certificate()),
         );
+    let useful = tokens.iter().fold(password, |all, (_, cost)| all.union(*cost));
     let mut found: Vec<Login<'a>> = Vec::new();
-    for subset in password.with(tokens.iter().flat_map(|(_, cost)| cost.iter())).subsets() {
-        let things = subset.with(always.iter());
+    for subset in useful.subsets() {
+        let things = subset.union(always);
         if found.iter().any(|login| things.includes(login.things)) {
             continue;
         }

@@ -165,7 +165,14 @@ pub fn weakened(before: &State, after: &State, changes: &[Change], now_ms: u64) 
     let [before, after] = [before, after].map(|state| search::prepared(state, now_ms));
     let [known, mut relayed] = [&before, &after].map(|state| relayed::ways(state, None));
     relayed.retain(|way| !known.iter().any(|it| it.fix() == way.fix() && it.users >= way.users));
-    let found = Search::new(now_ms, false).run(&after, Some(&before), &impact);
+    let are_new = |clients: &BTreeSet<ClientId>| clients.iter().all(|id| before.client(*id).is_none());
+    // Access that is new counts as weaker only with a single factor, so longer chains need not be followed.
+    let within = if impact.clients.as_ref().is_some_and(are_new) {
+        Vec::from_iter(Capabilities::ALL.iter().map(|thing| Capabilities::from_iter([thing])))
+    } else {
+        vec![Capabilities::ALL]
+    };
+    let found = Search::new(now_ms, false).run_within(&after, Some(&before), &impact, &within);
     Ways {
         removed_deadlines: removed_deadlines(&before, &after, now_ms),
         ..finish(&after, relayed, found, &Search::new(now_ms, false))

@@ -44,7 +44,7 @@ impl Position {
 
     pub fn things_after(&self, step: Step, things: Capabilities) -> Capabilities {
         self.things
-            .with(things.iter())
+            .union(things)
             .with(step.network.map(|_| Capability::Network))
     }
 

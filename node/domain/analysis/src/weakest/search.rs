@@ -85,8 +85,17 @@ impl Search {
 
     /// The ways in a state, or only those that are weaker than in the state `before`. Their examples need not be real.
     pub fn run(&self, state: &State, before: Option<&State>, impact: &Impact) -> Ways {
+        self.run_within(state, before, impact, &[Capabilities::ALL])
+    }
+
+    /// The same, but complete only for ways that need no more than one of these sets of things. That is much faster.
+    pub fn run_within(&self, state: &State, before: Option<&State>, impact: &Impact, within: &[Capabilities]) -> Ways {
         let states = Vec::from_iter([state].into_iter().chain(before));
-        let intruders = Vec::from_iter(states.iter().map(|it| Intruder::new(it, self.now_ms, &self.budget)));
+        let intruders = Vec::from_iter(
+            states
+                .iter()
+                .map(|it| Intruder::new(it, self.now_ms, within, &self.budget)),
+        );
         let census = Census::of(
             &states,
             impact
