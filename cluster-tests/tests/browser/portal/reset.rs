@@ -300,9 +300,6 @@ fn from_the_form(portal: &mut Portal) -> Result<()> {
     console.fill("Name", "reset-form")?;
     console.inspect("reset-profile-new")?;
     console.click("Add")?;
-    console.see("Reset the password at what you are adding")?;
-    console.click("Allow these weaker logins")?;
-    console.click("Add")?;
     console.see("Saved.")?;
     portal.cluster.converged()?;
     let profile = api.get("/api/v1/reset-profiles/reset-form")?;

@@ -60,10 +60,22 @@ pub struct Ways {
 }
 
 impl Ways {
-    /// Whether a change has weakened something itself, or may have. A new client alone only inherits what is gained elsewhere.
-    pub fn need_confirmation(&self, before: &State) -> bool {
-        let is_inherited = |way: &Way| way.steps.len() > 1 && before.client(way.client).is_none();
-        !self.removed_deadlines.is_empty() || self.unexamined_users > 0 || !self.ways.iter().all(is_inherited)
+    /// Whether these changes have weakened something that an administrator may not expect, or may have.
+    pub fn need_confirmation(&self, before: &State, changes: &[Change]) -> bool {
+        if !self.removed_deadlines.is_empty() || self.unexamined_users > 0 {
+            return true;
+        }
+        let adds_self_service = changes
+            .iter()
+            .any(|it| matches!(it, Change::CreatePortal(_) | Change::CreateResetProfile(_)));
+        let is_expected = |way: &Way| {
+            // A new client alone only inherits what is gained elsewhere.
+            let is_inherited = way.steps.len() > 1 && before.client(way.client).is_none();
+            // Portals and resets exist to accept the helpdesk's invitations and codes. A question that even their
+            // safest settings raise would teach administrators to confirm without reading.
+            is_inherited || (adds_self_service && way.things.contains(Capability::Helpdesk))
+        };
+        !self.ways.iter().all(is_expected)
     }
 }
 

@@ -95,9 +95,11 @@ impl Submitter {
     /// The same before the changes are made, which it stops if they need a confirmation.
     pub(super) async fn refuse_weakening(&self, actor: Actor, changes: Vec<Change>) -> Result<(), AdminError> {
         let before = self.state();
-        let found = self.weakened_by(before.clone(), actor, changes, limits::WEAKEST_PREVIEW_WAIT);
+        let found = self.weakened_by(before.clone(), actor, changes.clone(), limits::WEAKEST_PREVIEW_WAIT);
         let found = found.await;
-        let is_refused = found.as_ref().is_some_and(|ways| ways.need_confirmation(&before));
+        let is_refused = found
+            .as_ref()
+            .is_some_and(|ways| ways.need_confirmation(&before, &changes));
         WEAKENED.with(|(_, weakened)| weakened.set(found));
         if is_refused {
             Err(AdminError::WouldWeaken)
