@@ -140,16 +140,14 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     stage.see("would be handled differently: 1 of")?;
     stage.see(&format!("{application}: Any code"))?;
     stage.picture("rule-trial")?;
-    stage.click("Apply")?;
-    // This rule removes the password, which takes two more steps.
-    stage.click("Allow these weaker logins")?;
-    stage.click("Apply")?;
+    // This rule removes the password.
+    stage.click("Allow these weaker logins and save")?;
     stage.see("The change is in effect.")?;
     ensure!(stage.radius(name, &user.code())?, "the rule is not in force");
     stage.inspect("pending-change")?;
     stage.click("Confirm")?;
     stage.see("was confirmed.")?;
-    ensure!(stage.steps() == 5 + 2);
+    ensure!(stage.steps() == 5);
 
     stage.open(&format!("/rules?filter={name}"))?;
     stage.click("rule-")?;

@@ -92,6 +92,12 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
         self.query("allow_lockout", form.get("allow_lockout"))
     }
 
+    /// For a change whose weaker ways in the visitor has accepted in its preview.
+    pub(crate) fn allowing_weaker(mut self) -> Self {
+        self.untyped.weakening = None;
+        self
+    }
+
     /// Changes nothing, and answers with whom the change would lock out and what it would weaken.
     pub(crate) fn previewed(mut self) -> Self {
         self.untyped.weakening = Some(WeakeningPolicy::Warn);

@@ -1,5 +1,7 @@
 //! Sending a form as a change that can be previewed or undone. The policy and the roles are changed this way too.
 
+use std::hash::{DefaultHasher, Hash, Hasher};
+
 use quorate_api::{Endpoint, Previewed, Safeguard};
 use quorate_ui::form::locked_out;
 use serde::de::DeserializeOwned;
@@ -12,17 +14,37 @@ use crate::{groups, ways_in};
 /// The field that says after what time a change is undone, unless it is confirmed.
 pub(crate) const CONFIRM_WITHIN: &str = "confirm_within_ms";
 
+/// The field with the [`digest`] of the request whose preview the visitor has accepted.
+const ACCEPTED: &str = "accepted_preview";
+
+/// The hidden button takes the Enter key, which must not accept a preview.
+#[derive(Template)]
+#[template(
+    ext = "html",
+    source = r#"<input type="submit" hidden>
+<div class="row"><button class="danger" name="{{ self::ACCEPTED }}" value="{{ digest }}">
+{{- t("Allow these weaker logins and save") }}</button></div>"#
+)]
+struct AcceptPreview {
+    digest: String,
+}
+
 /// Makes a change whose form may have an [`undo_field`].
 pub(crate) async fn send<Req, Res: DeserializeOwned>(
     visit: &Visit,
     endpoint: Endpoint<Req, Previewed<Res>>,
     mut request: Value,
 ) -> Result<Res, Refused> {
-    let call = call(visit, endpoint.without_preview(), &mut request);
+    let mut call = call(visit, endpoint.without_preview(), &mut request);
+    // The form may have been edited since its preview, and the visitor has not seen what that weakens.
+    if visit.form.get(ACCEPTED) == digest(&request) {
+        call = call.allowing_weaker();
+    }
     call.json(&request).await
 }
 
-/// Shows whom a change would lock out and which ways in it would weaken, and changes nothing.
+/// Shows whom a change would lock out and which ways in it would weaken, and changes nothing. The result belongs
+/// inside the form that saves the change.
 pub(crate) async fn preview<Req, Res: DeserializeOwned>(
     visit: &Visit,
     endpoint: Endpoint<Req, Previewed<Res>>,
@@ -32,10 +54,23 @@ pub(crate) async fn preview<Req, Res: DeserializeOwned>(
     let Previewed::Preview(lockouts) = call.json(&request).await? else {
         return Err(Refused::internal("a change was made in place of its preview"));
     };
-    let weakened = lockouts.weakened.as_ref().map(ways_in::preview);
-    Ok(groups::unread(visit)
-        .and(Html::all(weakened))
-        .and(locked_out(&lockouts)))
+    let mut shown = groups::unread(visit);
+    if let Some(weakened) = &lockouts.weakened {
+        shown = shown.and(ways_in::preview(weakened));
+        // A lockout has a question of its own, so the button would not save.
+        if lockouts.would_lock_out == 0 {
+            let digest = digest(&request);
+            shown = shown.and(Html::of(AcceptPreview { digest }));
+        }
+    }
+    Ok(shown.and(locked_out(&lockouts)))
+}
+
+/// Tells an edited request from the previewed one. It guards against mistakes, and need not resist forgery.
+fn digest(request: &Value) -> String {
+    let mut hasher = DefaultHasher::new();
+    request.to_string().hash(&mut hasher);
+    hasher.finish().to_string()
 }
 
 /// A call about the object that the address names, in the revision that the form showed.
