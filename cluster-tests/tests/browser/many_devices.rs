@@ -31,6 +31,33 @@ fn a_preset_for_administrators_asks_for_a_group() {
     });
 }
 
+#[test]
+fn a_label_that_no_client_has_is_pointed_out() {
+    play(|stage| {
+        let api = stage.api()?;
+        api.patch("/api/v1/clients/gateway", &json!({"labels": ["floor-1"]}))?;
+        stage.open_as("admin", "/rules/new")?;
+        stage.fill("Name", "floors")?;
+        stage.fill("Client labels", "Floor-1, flor-2")?;
+        stage.click("Apply")?;
+        stage.see("No client has the label “flor-2”.")?;
+        stage.lacks("the label “Floor-1”")?;
+        ensure!(api.status("GET", "/api/v1/rules/floors")? == 404);
+        stage.click("Save anyway")?;
+        stage.click("Confirm")?;
+        stage.open("/rules/floors")?;
+        stage.see("No client has the label “flor-2”.")?;
+        stage.click("Apply")?;
+        stage.see("The change is in effect.")?;
+
+        stage.open("/reply-rules/new")?;
+        stage.fill("Name", "vlan")?;
+        stage.fill("Client labels", "flor-3")?;
+        stage.click("Add")?;
+        stage.see("No client has the label “flor-3”.")
+    });
+}
+
 fn import(stage: &Stage) -> Result<()> {
     let row = |n: u8| format!("sw-{n};198.51.100.{n};secret-of-{n};{APPLICATION};floor-{}", n % 2);
     let rows = Vec::from_iter((1..=200).map(row)).join("\r\n");

@@ -34,6 +34,14 @@ pub(super) static REPLY_RULES: Kind<ReplyRule> = Kind {
         request: |_, request| {
             request["when"]["user"] = take(request, "user");
         },
+        question: |visit, rule, request| {
+            let saved = rule.and_then(|it| it.when.client_labels.as_deref());
+            let warnings = rules::labels::added_and_unused(visit, saved, &request);
+            Box::pin(async { Ok(crate::objects::review::question(warnings)) })
+        },
+        overview: |visit, rule| {
+            Box::pin(async { Ok(rules::labels::unused(visit, rule.when.client_labels.as_deref())) })
+        },
         ..Hooks::NONE
     },
 };
@@ -69,7 +77,7 @@ fn fields(visit: &Visit, rule: Option<&ReplyRule>) -> Vec<Field> {
         )
         .initially(when.clients.clone())
         .hint(t("Any one match is enough.")),
-        rules::labels_field(),
+        rules::labels::field(),
         rules::groups_field(),
         Field::line("user", t("User"))
             .initially(when.user.as_deref().map(name))

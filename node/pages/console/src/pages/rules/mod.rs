@@ -1,5 +1,7 @@
 //! Rules, and what a draft of one would have done to last week's logins.
 
+pub(super) mod labels;
+
 use std::collections::BTreeMap;
 
 use quorate_api::{Rule, RuleSettings, WhatIf};
@@ -40,7 +42,13 @@ pub(super) static RULES: Kind<Rule> = Kind {
     fields,
     hooks: Hooks {
         request: |_, request| request["refuse"] = request["application"].is_null().into(),
-        question: |_, rule, request| Box::pin(async move { Ok(review::question(warnings(rule, &request))) }),
+        question: |visit, rule, request| {
+            let saved = rule.and_then(|it| it.when.client_labels.as_deref());
+            let mut warnings = warnings(rule, &request);
+            warnings.extend(labels::added_and_unused(visit, saved, &request));
+            Box::pin(async { Ok(review::question(warnings)) })
+        },
+        overview: |visit, rule| Box::pin(async { Ok(labels::unused(visit, rule.when.client_labels.as_deref())) }),
         trial: Some(Trial {
             field: |address| Field::part(Html::of(LiveTrial(address.to_owned()))),
             run: |visit, request| Box::pin(trial(visit, request)),
@@ -92,10 +100,6 @@ pub(crate) fn position_field() -> Field {
         .not_copied()
 }
 
-pub(crate) fn labels_field() -> Field {
-    Field::entries("when.client_labels", t("Client labels")).hint(t("Any one match is enough."))
-}
-
 pub(crate) fn groups_field() -> Field {
     groups::several("when.groups", t("Groups")).hint(t("Any one match is enough."))
 }
@@ -110,7 +114,7 @@ fn fields(visit: &Visit, rule: Option<&Rule>) -> Vec<Field> {
         Field::choice("when.client", t("Client"), clients).or_none(t("Any client")),
         Field::line("when.user", t("User name pattern")).example("adm-*"),
         groups_field(),
-        labels_field(),
+        labels::field(),
         Field::list("when.networks", t("Networks")).hint(t("Compared with the user’s own IP address.")),
         Field::list("when.places", t("Locations")).hint(t(
             "Countries (DE), regions (US-CA) or AS numbers (AS3320). An unknown location never matches.",
