@@ -9,6 +9,7 @@ mod appliance;
 mod audit;
 mod demo;
 mod enrolment;
+mod exceptions;
 mod forms;
 mod gateway_secrets;
 mod groups;

@@ -240,7 +240,7 @@ pub struct ApplicationSettings {
     /// ID or name of the risk policy that rates its logins. An empty text removes the policy and `risk_factors`.
     pub risk_policy: Option<String>,
     /// The factors that Low and Moderate logins must prove. An entry that equals one of `factors` turns on risk
-    /// analysis for that factor; any other entry is requested only in a step-up. Default: the codes among `factors`.
+    /// analysis for that factor; any other entry is requested only as an extra factor. Default: the codes among `factors`.
     pub risk_factors: Option<Vec<Factor>>,
     /// With neither a manager nor a group, logins need no approval, which is the default.
     pub approval: Option<Approval>,

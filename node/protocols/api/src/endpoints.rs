@@ -320,7 +320,8 @@ endpoints! {
         "listWeakestWays" "Policy" "List the weakest ways into each client, and the settings that close them"
         .query::<WaysInQuery>();
     LIST_EXCEPTIONS: Nothing => Exceptions = Get "/policy/exceptions"
-        "listExceptions" "Policy" "List every way in which a code can be skipped, and how to end it";
+        "listExceptions" "Policy" "List every way in which a code can be skipped, and how to end it"
+        .query::<crate::ExceptionsQuery>();
 
     SHOW_OWN_ACCESS: Nothing => crate::OwnAccess = Get "/access"
         "showOwnAccess" "Scopes" "Show the caller's role, scopes and permissions";

@@ -3,13 +3,25 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+/// Which exceptions to list.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
+pub struct ExceptionsQuery {
+    /// Only the exceptions with exactly this `subject`.
+    pub subject: Option<String>,
+    /// Whether to count their uses in the audit log, which can take five seconds. Default: true.
+    pub uses: Option<bool>,
+}
+
 /// Every way in which a code can be skipped.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Exceptions {
     pub items: Vec<Exception>,
     /// The start of the period in which uses were counted, in ms since 1970. Absent if the audit log could not be read
-    /// completely, or without the permission `read_audit`.
+    /// completely, with `uses=false`, or without the permission `read_audit`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counted_since_ms: Option<u64>,
 }
@@ -32,7 +44,8 @@ pub struct Exception {
     pub until_ms: Option<u64>,
     /// The accepted logins that have used it. Absent if the audit log does not say.
     pub uses: Option<u64>,
-    /// Absent if ending it takes a choice, such as another application.
+    /// Absent if ending it takes a choice, such as another application. One of a client's several MAC addresses has it
+    /// only if the parameter `subject` names that address.
     pub end: Option<ExceptionEnd>,
 }
 

@@ -142,7 +142,7 @@ pub use directories::{
 };
 pub use drain::{DrainStage, DrainStatus};
 pub use endpoint::{Endpoint, Method, Nothing};
-pub use exceptions::{Exception, ExceptionEnd, ExceptionKind, ExceptionOwner, Exceptions};
+pub use exceptions::{Exception, ExceptionEnd, ExceptionKind, ExceptionOwner, Exceptions, ExceptionsQuery};
 pub use exports::{ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers};
 pub use federation::{AttributePreview, AttributeRule, DuoSettings, EntraSettings, OidcSettings, SamlSettings};
 pub use gateways::{Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};

@@ -42,7 +42,7 @@ pub struct RiskPolicy {
 pub enum RiskMode {
     /// Logins are rated and audited, and continue as usual.
     Observe,
-    /// Low and Moderate logins are stepped up, and High logins are refused.
+    /// Low and Moderate logins need an extra factor, and High logins are refused.
     Enforce,
 }
 
@@ -61,9 +61,9 @@ pub struct RiskPolicySettings {
     pub moderate: Option<u8>,
     /// The lowest score that is rated High: `moderate` to 100.
     pub high: Option<u8>,
-    /// What happens if the user has no token for a step-up: `refuse` (the default) or `allow`.
+    /// What happens if the user has no token for the extra factor: `refuse` (the default) or `allow`.
     pub without_token: Option<String>,
-    /// What happens if the client cannot ask for a step-up: `refuse` (the default) or `allow`.
+    /// What happens if the client cannot ask for the extra factor: `refuse` (the default) or `allow`.
     pub without_prompt: Option<String>,
     /// Whether users are notified of a login from a new place while the policy is enforced. Default: `true`.
     pub notify: Option<bool>,

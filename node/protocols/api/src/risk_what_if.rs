@@ -36,9 +36,9 @@ pub struct RiskWhatIfAnswer {
     pub actions: BTreeMap<String, u64>,
     /// Their number for each score that occurs, in ascending order.
     pub scores: Vec<RiskScoreCount>,
-    /// Number of users with a login that would have been stepped up or refused.
+    /// Number of users with a login that would have needed an extra factor or been refused.
     pub affected_users: u64,
-    /// Up to 1,000 of these users: those with the most refusals, and then the most step-ups.
+    /// Up to 1,000 of these users: those with the most refusals, and then the most extra factors.
     pub users: Vec<RiskAffectedUser>,
     /// Number of logins that are left out because this policy did not rate them.
     pub unrated: u64,
@@ -78,7 +78,7 @@ pub struct RiskScoreCount {
     pub outcomes: RiskOutcomes,
 }
 
-/// A user whose logins would have been stepped up or refused.
+/// A user whose logins would have needed an extra factor or been refused.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskAffectedUser {

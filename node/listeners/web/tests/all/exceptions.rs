@@ -90,6 +90,31 @@ async fn each_exception_is_ended_by_its_request_and_leaves_the_others() {
 }
 
 #[tokio::test]
+async fn one_of_several_mac_addresses_is_ended_by_asking_for_it() {
+    let node = site().await;
+    let devices = ["00:11:22:33:44:55", "00:11:22:33:44:66=printers"];
+    node.patch("clients/vpn", json!({"radius": {"mac_bypass": devices}}))
+        .await;
+    let of_devices = async |query: &str| {
+        let found = node.get(&format!("policy/exceptions?{query}")).await;
+        let items = found["items"].as_array().unwrap().iter();
+        Vec::from_iter(items.filter(|it| it["kind"] == "listed_device").cloned())
+    };
+    let listed = of_devices("uses=false").await;
+    assert!(listed.len() == 2 && listed.iter().all(|it| it["end"].is_null()));
+
+    let sought = of_devices("subject=00:11:22:33:44:55").await;
+    assert_eq!(sought.len(), 1);
+    node.patch("clients/vpn", sought[0]["end"]["body"].clone()).await;
+    assert_eq!(
+        node.get("clients/vpn").await["radius"]["mac_bypass"],
+        json!([devices[1]])
+    );
+    let last = of_devices("uses=false").await;
+    assert_eq!(last[0]["end"]["command"], "quorate client set vpn --mac-bypass ''");
+}
+
+#[tokio::test]
 async fn the_cause_that_exposes_most_users_comes_first_however_many_clients_another_opens() {
     let node = site().await;
     node.post("portals", json!({"name": "staff", "url": "https://login.example.org"}))

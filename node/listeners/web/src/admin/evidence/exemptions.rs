@@ -9,7 +9,7 @@ use crate::admin::exceptions;
 
 pub(super) fn section(archive: &Archive, state: &State, actor: Actor, now_ms: u64) -> Section {
     let mut sheet = archive.sheet("today-exemptions", &["Kind", "Name", "Exemption", "Details"]);
-    for row in exceptions::all(state, actor, now_ms) {
+    for row in exceptions::all(state, actor, None, now_ms) {
         let exception = row.exception;
         let details = details(&exception);
         sheet.push([

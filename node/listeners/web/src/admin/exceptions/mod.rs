@@ -3,7 +3,9 @@
 mod settings;
 mod uses;
 
-use quorate_api::{Exception, ExceptionEnd, ExceptionKind as Kind, ExceptionOwner, Exceptions, Nothing};
+use quorate_api::{
+    Exception, ExceptionEnd, ExceptionKind as Kind, ExceptionOwner, Exceptions, ExceptionsQuery, Nothing,
+};
 use quorate_core::limits::DAY_MS;
 use quorate_core::{Actor, Permission, State};
 use serde_json::Value;
@@ -28,13 +30,14 @@ struct Owner {
 }
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Exceptions> {
+    let query = call.query::<ExceptionsQuery>()?;
     let (site, actor) = (call.site, call.actor);
     let find = move || {
         let (state, now_ms) = (site.replica.state(), site.clock.now_ms());
-        let mut rows = all(&state, actor, now_ms);
+        let mut rows = all(&state, actor, query.subject.as_deref(), now_ms);
         let since_ms = now_ms.saturating_sub(limits::EXCEPTION_USES_DAYS * DAY_MS);
-        let may_count = actor.permit(&state, Permission::ReadAudit).is_ok();
-        let counted = may_count.then(|| uses::count(&site, &state, &mut rows, &(since_ms..now_ms + 1)));
+        let counts = query.uses.unwrap_or(true) && actor.permit(&state, Permission::ReadAudit).is_ok();
+        let counted = counts.then(|| uses::count(&site, &state, &mut rows, &(since_ms..now_ms + 1)));
         Exceptions {
             items: rows.into_iter().map(|row| row.exception).collect(),
             counted_since_ms: counted.flatten(),
@@ -44,14 +47,17 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Exceptions> {
     Ok(Reply::plain(found.map_err(Failure::internal)?))
 }
 
-/// Those that the actor may see. The kinds that skip the code entirely come first.
-pub(super) fn all(state: &State, actor: Actor, now_ms: u64) -> Vec<Row> {
+/// Those that the actor may see, or only those with this subject. The kinds that skip the code entirely come first.
+pub(super) fn all(state: &State, actor: Actor, subject: Option<&str>, now_ms: u64) -> Vec<Row> {
     let mut rows = Vec::new();
     if actor.permit(state, Permission::ReadConfiguration).is_ok() {
-        rows.extend(settings::of_configuration(state, now_ms));
+        rows.extend(settings::of_configuration(state, subject, now_ms));
     }
     for user in state.users_after(None).filter(|user| user.enabled) {
         rows.extend(settings::of_user(state, user, now_ms));
+    }
+    if subject.is_some() {
+        rows.retain(|row| row.exception.subject.as_deref() == subject);
     }
     rows.sort_by_key(|row| row.exception.kind);
     rows

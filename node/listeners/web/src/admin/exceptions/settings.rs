@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use quorate_api::{ExceptionEnd, ExceptionKind as Kind, ExceptionOwner};
 use quorate_app::lists::factors_of;
 use quorate_core::{
-    Application, Client, ClientId, CodeKind, Enrolment, Factor, Mfa, Role, RuleAction, State, Strength, User,
+    Application, Client, ClientId, CodeKind, Enrolment, Factor, MacBypass, Mfa, Role, RuleAction, State, Strength, User,
 };
 use serde_json::{Value, json};
 
@@ -13,7 +13,7 @@ use super::uses::{Place, Trace};
 use super::{Owner, Row};
 use crate::admin::name_of;
 
-pub(super) fn of_configuration(state: &State, now_ms: u64) -> Vec<Row> {
+pub(super) fn of_configuration(state: &State, sought: Option<&str>, now_ms: u64) -> Vec<Row> {
     let mut rows = of_roles(state);
     if state.lets_password_enrol() && state.portals().any(|it| it.enabled) {
         let policy = Owner::new(ExceptionOwner::Policy, "", "");
@@ -41,13 +41,14 @@ pub(super) fn of_configuration(state: &State, now_ms: u64) -> Vec<Row> {
             let command = format!("rule disable {}", owner.named.argument());
             let end = request(&command, "POST", format!("/rules/{}/disable", rule.id));
             let row = owner.row(Kind::OneFactor).about(&application.name).ended_by(end);
-            rows.push(row.traced(Trace::at(Place::Rule(rule.id))));
+            rows.push(row.traced(Trace::at(Place::Rule(rule.id)).through(id)));
         }
     }
     for client in clients {
         let owner = Owner::new(ExceptionOwner::Client, client.id, &client.name).at(client.revision);
         rows.extend(of_client(state, client, &owner));
         rows.extend(of_radius(state, client, &owner));
+        rows.extend(of_devices(client, &owner, sought));
     }
     rows
 }
@@ -138,7 +139,7 @@ fn of_client(state: &State, client: &Client, owner: &Owner) -> Vec<Row> {
                 .row(Kind::OneFactor)
                 .about(&application.name)
                 .ended_by(end)
-                .traced(trace.clone()),
+                .traced(trace.clone().through(application.id)),
         );
     }
     for trusted in &client.entrance.trusted {
@@ -235,10 +236,23 @@ fn of_radius(state: &State, client: &Client, owner: &Owner) -> Vec<Row> {
         let end = change(Some("--reauthentication 0"), "reauthentication_ms", json!(0));
         rows.push(owner.row(Kind::ResumedSession).ended_by(end).traced(trace));
     }
-    // A client can list thousands, so the request that removes one would make this list grow with their square.
-    let devices = radius.mac_bypass.iter().flatten();
-    rows.extend(devices.map(|device| owner.row(Kind::ListedDevice).about(device.address)));
     rows
+}
+
+fn of_devices(client: &Client, owner: &Owner, sought: Option<&str>) -> Vec<Row> {
+    let devices = client.radius().mac_bypass.as_deref().unwrap_or_default();
+    let row = |device: &MacBypass| {
+        let row = owner.row(Kind::ListedDevice).about(device.address);
+        // A client can list thousands, so a request for each would make this list grow with their square.
+        if devices.len() > 1 && row.exception.subject.as_deref() != sought {
+            return row;
+        }
+        let rest = devices.iter().filter(|it| it.address != device.address);
+        let rest = Vec::from_iter(rest.map(ToString::to_string));
+        let options = list_option("--mac-bypass", &rest);
+        row.ended_by(owner.change(options.as_deref(), json!({"radius": {"mac_bypass": rest}})))
+    };
+    devices.iter().map(row).collect()
 }
 
 pub(super) fn of_user(state: &State, user: &User, now_ms: u64) -> Vec<Row> {

@@ -29,6 +29,7 @@ pub(super) enum Place {
 #[derive(Clone)]
 pub(super) struct Trace {
     place: Place,
+    application: Option<ApplicationId>,
     network: Option<Cidr>,
     group: Option<Group>,
     other_groups: Vec<Group>,
@@ -38,10 +39,17 @@ impl Trace {
     pub(super) fn at(place: Place) -> Self {
         Self {
             place,
+            application: None,
             network: None,
             group: None,
             other_groups: Vec::new(),
         }
+    }
+
+    /// A client or rule may have had another application before, and a portal keeps its own whatever a general rule says.
+    pub(super) fn through(self, application: ApplicationId) -> Self {
+        let application = Some(application);
+        Self { application, ..self }
     }
 
     pub(super) fn within(self, network: Cidr) -> Self {
@@ -72,7 +80,8 @@ impl Trace {
             Some(Station::Address(address)) => network.contains(address),
             _ => true,
         };
-        self.network.is_none_or(is_within)
+        self.application.is_none_or(|id| id == login.application)
+            && self.network.is_none_or(is_within)
             && self.group.as_ref().is_none_or(|group| is_in(slice::from_ref(group)))
             && !is_in(&self.other_groups)
     }

@@ -46,14 +46,17 @@ fn row(visit: &Visit, exception: &Exception) -> Vec<Html> {
     let subject = match (exception.kind, &exception.subject) {
         (Kind::TrustedNetwork, Some(trusted)) => trusted.split('=').next().unwrap_or_default().text(),
         (Kind::GracePeriod, None) => t("Everyone else"),
+        _ if exception.owner == ExceptionOwner::Rule => t("Users whom the rule matches"),
         (Kind::OneFactor, _) => t("All users"),
         _ if exception.owner == ExceptionOwner::User => exception.owner_name.text(),
         (_, Some(subject)) => subject.text(),
         (_, None) => t("All users"),
     };
-    let action = match &exception.end {
+    // The request for one of many devices comes only when it is asked for.
+    let can_end = exception.end.is_some() || exception.kind == Kind::ListedDevice;
+    let action = match can_end {
         _ if !visit.may(Permission::ManageUsers) || visit.is_export() => Html::default(),
-        Some(_) => {
+        true => {
             let question = match (exception.kind, exception.owner, &exception.subject) {
                 (Kind::OneFactor, ExceptionOwner::Client, Some(application)) => {
                     t("Require a code at all clients of the application {name}?").with("name", application)
@@ -62,10 +65,11 @@ fn row(visit: &Visit, exception: &Exception) -> Vec<Html> {
             };
             let button = Action::new(t("End"), PATH)
                 .class("small")
-                .with("exception", key(exception));
+                .with("exception", key(exception))
+                .with("subject", exception.subject.as_deref().unwrap_or_default());
             button.confirmed(question).html()
         }
-        None => Link::new(t("Edit"), owner.1.clone()).class("button small").html(),
+        false => Link::new(t("Edit"), owner.1.clone()).class("button small").html(),
     };
     let until = exception.until_ms.map_or(t("No end date"), Text::Time);
     let uses = exception.uses.map_or("–".html(), IntoHtml::html);
@@ -99,7 +103,8 @@ fn key(exception: &Exception) -> String {
 
 /// The form only names the exception. The request comes from the current list, so it keeps what others have changed.
 async fn end(visit: Visit) -> Outcome {
-    let found = visit.api(LIST_EXCEPTIONS).call().await?;
+    let list = visit.api(LIST_EXCEPTIONS).query("uses", false);
+    let found = list.query("subject", visit.form.get("subject")).call().await?;
     let named = found.items.iter().find(|it| key(it) == visit.form.get("exception"));
     let Some(end) = named.and_then(|it| it.end.as_ref()) else {
         return Err(ProblemKind::Stale.into());
