@@ -19,7 +19,7 @@ use crate::markdown::Rendered;
 const SOURCES: [&str; 4] = ["docs/guide", "docs/reference", "SECURITY.md", "CHANGELOG.md"];
 
 /// Headings that changed after a release: the page, the released anchor, and the current one. Both anchors work.
-const RENAMED: [(&str, &str, &str); 4] = [
+const RENAMED: [(&str, &str, &str); 6] = [
     ("CHANGELOG.md", "050-unreleased", "050"),
     ("CHANGELOG.md", "040-unreleased", "040"),
     (
@@ -31,6 +31,16 @@ const RENAMED: [(&str, &str, &str); 4] = [
         "docs/reference/tested.md",
         "tested-by-opstest",
         "tested-by-opstest---all",
+    ),
+    (
+        "docs/guide/users/risk.md",
+        "when-a-step-up-is-not-possible",
+        "when-an-extra-factor-is-not-possible",
+    ),
+    (
+        "docs/guide/users/risk-thresholds.md",
+        "choose-what-a-step-up-asks-for",
+        "choose-the-extra-factor",
     ),
 ];
 

@@ -19,7 +19,7 @@ pub(super) enum RiskCommand {
     /// Clear a false alarm, so that the user's logins are not rated High for a day
     #[command(after_help = "\
 Verify the user's identity first. Recent failures and incidents are forgotten.
-Unfamiliar logins still need a step-up.
+Unfamiliar logins still need an extra factor.
 
 Examples:
   quorate user clear-risk alice")]

@@ -96,7 +96,7 @@ impl Kind for Application {
 
     fn warnings(&self) -> Vec<String> {
         let lacks_factors = self.risk_policy.is_some() && self.risk_factors.is_empty();
-        let warning = "Low and Moderate logins are not stepped up, because no --risk-factor is set";
+        let warning = "Low and Moderate logins need no extra factor, because no --risk-factor is set";
         Vec::from_iter(lacks_factors.then(|| warning.to_owned()))
     }
 
@@ -229,7 +229,7 @@ pub struct Settings {
     #[arg(long, value_name = "POLICY")]
     risk_policy: Option<String>,
     /// Factor that Low and Moderate logins must prove; repeat for more ("" for none). If it equals a --factor, it turns
-    /// on risk analysis for that factor. Otherwise, only step-ups ask for it [default: the application's codes]
+    /// on risk analysis for that factor. Otherwise, only Low and Moderate logins need it [default: the application's codes]
     #[arg(long, value_name = "FACTOR", value_delimiter = ',', value_parser = factor_or_none)]
     risk_factor: Option<Vec<FactorArg>>,
     /// Whether to ask the user's manager to approve each login

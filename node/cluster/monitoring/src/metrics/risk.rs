@@ -13,13 +13,13 @@ pub fn collect(scrape: &mut Scrape, state: &State, counts: &RiskCounts) {
         let logins = counts.of(RiskClass::Rated(level));
         levels.with_label_values(&[level.into_str()]).inc_by(logins as f64);
     }
-    let help = "Logins in the whole cluster that were accepted after a step-up.";
+    let help = "Logins in the whole cluster that were accepted with an extra factor.";
     scrape.counter(
         "quorate_risk_step_ups_total",
         help,
         counts.of(RiskClass::SteppedUp) as f64,
     );
-    let help = "Logins in the whole cluster that were refused as High, or because a step-up was not possible.";
+    let help = "Logins in the whole cluster that were refused as High, or because an extra factor was not possible.";
     scrape.counter(
         "quorate_risk_refusals_total",
         help,

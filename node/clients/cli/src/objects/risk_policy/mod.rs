@@ -13,8 +13,8 @@ use crate::{
 
 const DETAILS: &str = "\
 Each login gets a score from 0 to 100. When a policy is enforced, Low and
-Moderate logins must also prove the application's risk factors (a step-up), and
-High logins are refused. A new policy only observes.
+Moderate logins must also prove the application's risk factors, and High logins
+are refused. A new policy only observes.
 
 Examples:
   quorate risk-policy create standard
@@ -30,7 +30,7 @@ impl Kind for RiskPolicy {
     type Extras = RiskPolicyExtras;
 
     const HELP: Help = Help {
-        about: "Manage risk policies, which step up or refuse unusual logins",
+        about: "Manage risk policies, which challenge or refuse unusual logins",
         details: DETAILS,
         placeholder: "POLICY",
         none: "No risk policies yet. Create one: quorate risk-policy create NAME",
@@ -63,8 +63,8 @@ impl Kind for RiskPolicy {
             ("low from score", self.low.to_string()),
             ("moderate from score", self.moderate.to_string()),
             ("high from score", self.high.to_string()),
-            ("step-up without a token", self.without_token.clone()),
-            ("step-up without a prompt", self.without_prompt.clone()),
+            ("without a token", self.without_token.clone()),
+            ("without a prompt", self.without_prompt.clone()),
             ("notify users", yes_no(self.notify)),
             ("revision", self.revision.to_string()),
         ])
@@ -80,7 +80,7 @@ const fn mode_text(mode: RiskMode) -> &'static str {
 
 #[derive(Debug, Subcommand)]
 pub enum RiskPolicyExtras {
-    /// Show which past logins would have been stepped up or refused. Changes nothing
+    /// Show which past logins would have needed an extra factor or been refused. Changes nothing
     #[command(alias = "whatif")]
     WhatIf(what_if::WhatIfArgs),
 }
@@ -108,7 +108,7 @@ pub struct Settings {
 enum Mode {
     /// Only rate logins, and record the ratings in the audit log
     Observe,
-    /// Step up Low and Moderate logins, and refuse High ones
+    /// Ask Low and Moderate logins for an extra factor, and refuse High ones
     Enforce,
 }
 
@@ -138,10 +138,10 @@ struct Draft {
     /// Lowest score that is rated High
     #[arg(long, value_name = "N")]
     high: Option<u8>,
-    /// What happens if the user has no token for a step-up [default for a new policy: refuse]
+    /// What happens if the user has no token for the extra factor [default for a new policy: refuse]
     #[arg(long, value_name = "ACTION", value_parser = FALLBACKS)]
     without_token: Option<String>,
-    /// What happens if the client cannot ask for a step-up [default for a new policy: refuse]
+    /// What happens if the client cannot ask for the extra factor [default for a new policy: refuse]
     #[arg(long, value_name = "ACTION", value_parser = FALLBACKS)]
     without_prompt: Option<String>,
 }

@@ -13,7 +13,7 @@ use crate::{
 
 const ACTIONS: [(&str, &str); 7] = [
     ("unchanged", "unchanged"),
-    ("stepped_up", "stepped up"),
+    ("stepped_up", "with an extra factor"),
     ("refused", "refused: rated High"),
     ("refused_without_token", "refused: the user has no token"),
     ("refused_without_prompt", "refused: the client cannot ask"),
@@ -73,7 +73,7 @@ fn users(answer: &RiskWhatIfAnswer) -> String {
     let table = Table::of(&answer.users)
         .column("USER", |user| &user.name)
         .column("LOGINS", |user| user.outcomes.logins())
-        .column("STEPPED UP", |user| user.outcomes.stepped_up)
+        .column("EXTRA FACTOR", |user| user.outcomes.stepped_up)
         .column("REFUSED", |user| user.outcomes.refused)
         .column("EXAMPLE", |user| {
             let login = &user.example;
