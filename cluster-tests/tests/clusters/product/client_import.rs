@@ -27,7 +27,11 @@ fn two_hundred_switches_take_a_line_each_and_a_bad_row_changes_nothing() {
         );
 
         fs::write(&file, format!("name,address,secret\n{rows}"))?;
-        ensure!(run(&format!("client import {}", file.display()), 5)?.contains("Use --application"));
+        let refused = run(&format!("client import {}", file.display()), 5)?;
+        ensure!(
+            refused.contains("Use --application") && refused.lines().count() < 5,
+            "{refused}"
+        );
         let plan = run(&format!("{import} --dry-run"), 0)?;
         ensure!(plan.lines().count() < 260 && !plan.contains("secret-of"), "{plan}");
         ensure!(plan.contains("is for administrators"), "{plan}");

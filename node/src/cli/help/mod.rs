@@ -76,7 +76,8 @@ fn arranged(mut command: Command, path: &str, inherited: &[Arg], form: Form) -> 
     };
     let inherited = Vec::from_iter(inherited.map(|it| it.clone().hide(it.is_hide_set() || !applies(it, &command))));
     command = command.args(inherited).mut_args(|option| match form {
-        _ if option.is_positional() => option,
+        // An argument would otherwise get the heading of the options that are declared before it.
+        _ if option.is_positional() => option.help_heading(None),
         Form::Short if is_common(&option) => option.help_heading(None).display_order(0),
         Form::Short => option.hide(true),
         Form::Long if option.get_help_heading().is_some() => option,

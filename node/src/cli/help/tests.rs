@@ -66,6 +66,13 @@ fn every_command_that_changes_something_has_an_example_that_parses() {
 }
 
 #[test]
+fn arguments_have_their_own_heading() {
+    for line in ["import -h", "import --help"] {
+        assert!(help(line).contains("Arguments:\n  <FILE>"), "{}", help(line));
+    }
+}
+
+#[test]
 fn hidden_options_are_in_the_long_help_if_they_apply_and_are_always_accepted() {
     let (short, long) = (help("client create -h"), help("client create --help"));
     assert!(short.contains("--network") && !short.contains("--separator"), "{short}");

@@ -8,16 +8,16 @@ use quorate_api::{ApplyClientBatch, ClientBatch, ClientSettings, RadiusSettings,
 use quorate_import::clients::{ClientFile, RowMistake};
 use quorate_import::formats::Charset;
 use quorate_import::limits::CLIENT_FILE_BYTES;
-use quorate_message::FieldError;
+use quorate_message::{FieldError, counted};
 
 use crate::{
     configuration::plan,
-    exit::{Done, Failure},
+    exit::{Done, Exit, Failure},
     limits,
     mistake::{self, Mistake},
     objects::Session,
     options::{filled, given},
-    output::remark,
+    output::{Format, remark},
     terminal,
 };
 
@@ -65,10 +65,25 @@ impl Import {
             ..ClientSettings::default()
         });
         let plan = make_plan(session, &batch).await?;
-        let mistakes = Vec::from_iter(file.mistakes(&plan.mistakes).into_iter().map(in_file));
+        let mistakes = file.mistakes(&plan.mistakes);
         if !mistakes.is_empty() {
-            let mut failure = mistake::failure(&self.file, &mistakes, session.context.format);
-            if batch.create.iter().any(|client| client.application.is_none()) {
+            let (format, lacking) = (
+                session.context.format,
+                batch.create.iter().filter(|it| it.application.is_none()).count(),
+            );
+            // One forgotten option would otherwise be an error in every line.
+            let mut failure =
+                if format == Format::Text && lacking > 0 && mistakes.iter().any(|it| it.problem.field == "application")
+                {
+                    let clients = counted(lacking, "client");
+                    Failure::new(
+                        Exit::Configuration,
+                        format!("{} names no application for {clients}", self.file.display()),
+                    )
+                } else {
+                    mistake::failure(&self.file, &Vec::from_iter(mistakes.into_iter().map(in_file)), format)
+                };
+            if lacking > 0 {
                 failure = failure.advise("Use --application for the clients that have no application in the file.");
             }
             return Err(failure.advise("Nothing was changed."));
