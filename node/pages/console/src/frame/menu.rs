@@ -1,6 +1,8 @@
 //! The navigation: sections in the menu, and the pages of the current section as tabs. Visitors see only the pages that
 //! they may open. The entries are listed in `pages/mod.rs`.
 
+use quorate_core::{ConfiguredKind, State};
+
 use crate::objects::AnyKind;
 use crate::prelude::*;
 
@@ -51,7 +53,9 @@ impl Navigation {
                 is_current: pages.iter().any(|page| page.is_current),
             };
             if section.is_current && pages.len() > 1 {
-                let unused = unused_paths(visit);
+                let state = visit.state();
+                let unused = entries.iter().filter(|entry| entry.is_unused(&state));
+                let unused = Vec::from_iter(unused.map(|entry| entry.parts().1));
                 let is_shown = |page: &Item| page.is_current || !unused.contains(&page.path);
                 (navigation.tabs, navigation.more) = pages.into_iter().partition(is_shown);
             }
@@ -61,35 +65,6 @@ impl Navigation {
     }
 }
 
-/// The pages of features that few sites need, and that this one has not set up.
-fn unused_paths(visit: &Visit) -> Vec<&'static str> {
-    use quorate_core::ConfiguredKind::*;
-    let state = visit.state();
-    let mut rare = vec![
-        AddressSource,
-        AttestationSource,
-        Captcha,
-        GeoProfile,
-        OauthClient,
-        RiskPolicy,
-        SigningKey,
-        SyslogProfile,
-        TlsProfile,
-        Upstream,
-    ];
-    for (object, _) in state.configured_objects() {
-        rare.retain(|kind| Some(*kind) != object.configured());
-    }
-    let mut paths = Vec::from_iter(
-        kinds(visit.menu)
-            .filter(|it| rare.contains(&it.stored()))
-            .map(AnyKind::path),
-    );
-    paths.extend(state.clients().all(|it| it.machines.is_none()).then_some("/machines"));
-    paths.extend(state.clients().all(|it| it.isolation.is_none()).then_some("/isolation"));
-    paths
-}
-
 impl Entry {
     /// The label, the path, and who sees it.
     pub(crate) fn parts(&self) -> (&Text, &'static str, Permission) {
@@ -97,6 +72,28 @@ impl Entry {
             Self::Page(label, path, permission) => (label, path, *permission),
             Self::Settings(label, path, ..) => (label, path, Permission::ReadConfiguration),
             Self::Objects(kind) => (&kind.titles().list, kind.path(), Permission::ReadConfiguration),
+        }
+    }
+
+    /// Whether it is a feature that few sites need, and that this one has not set up.
+    fn is_unused(&self, state: &State) -> bool {
+        match self {
+            Self::Page(_, "/machines", _) => state.clients().all(|it| it.machines.is_none()),
+            Self::Page(_, "/isolation", _) => state.clients().all(|it| it.isolation.is_none()),
+            Self::Page(..) | Self::Settings(..) => false,
+            Self::Objects(kind) => match kind.stored() {
+                ConfiguredKind::AddressSource => state.address_sources().next().is_none(),
+                ConfiguredKind::AttestationSource => state.attestation_sources().next().is_none(),
+                ConfiguredKind::Captcha => state.captchas().next().is_none(),
+                ConfiguredKind::GeoProfile => state.geo_profiles().next().is_none(),
+                ConfiguredKind::OauthClient => state.oauth_clients().next().is_none(),
+                ConfiguredKind::RiskPolicy => state.risk_policies().next().is_none(),
+                ConfiguredKind::SigningKey => state.signing_keys().next().is_none(),
+                ConfiguredKind::SyslogProfile => state.syslog_profiles().next().is_none(),
+                ConfiguredKind::TlsProfile => state.tls_profiles().next().is_none(),
+                ConfiguredKind::Upstream => state.upstreams().next().is_none(),
+                _ => false,
+            },
         }
     }
 

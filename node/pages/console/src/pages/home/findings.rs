@@ -168,11 +168,14 @@ pub(super) async fn of_ways_in(visit: &Visit) -> Option<Finding> {
         };
         return Some(Finding::new(tone, what, remedy, ways_in::PATH));
     }
-    let (what, remedy) = (
-        ways_in::left_out(found.unexamined_users),
-        t("Open the report for the current result."),
-    );
-    (found.unexamined_users > 0).then(|| Finding::new(Tone::Neutral, what, remedy, ways_in::PATH))
+    let what = match found.unexamined_users {
+        0 => return None,
+        // Home does not wait for a search.
+        users if users == visit.state().user_count() as u64 => t("The check for weak ways in has not finished."),
+        users => ways_in::left_out(users),
+    };
+    let remedy = t("Open the report for the current result.");
+    Some(Finding::new(Tone::Neutral, what, remedy, ways_in::PATH))
 }
 
 fn of_nodes(survey: &Survey, now_ms: u64) -> Vec<Finding> {

@@ -122,7 +122,7 @@ fn chart(visit: &Visit, cohorts: &[Cohort]) -> Card {
 }
 
 fn remove(visit: &Visit, application: ApplicationId, group: &str) -> Html {
-    let button = Action::new(t("Remove the deadline"), REMOVE).class("quiet small");
+    let button = Action::new(t("Remove the deadline"), REMOVE).class("small");
     let button = button.with("application", application).with("group", group);
     button.only_if(visit.may(Permission::ManageApplications))
 }
