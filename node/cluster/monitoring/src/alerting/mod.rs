@@ -226,8 +226,13 @@ impl Watch {
         ];
         let has_isolation = isolation::is_in_use(&self.deps.process.replica.state(), SystemClock.now_ms());
         let of_isolation = RuleKind::OF_ISOLATION.map(|kind| (kind, has_isolation));
-        // Such a rule stays once it was needed, so that the end of its condition is reported too.
+        let state = self.deps.process.replica.state();
         for (kind, is_needed) in on_demand.into_iter().chain(of_isolation) {
+            // An administrator's rule replaces this one, and silences the condition if it is disabled.
+            if state.alert_rules().any(|it| *it.rule == *kind.into_str()) {
+                continue;
+            }
+            // Such a rule stays once it was needed, so that the end of its condition is reported too.
             let is_it = |rule: &Rule| rule.rule == kind;
             if (is_needed || self.rules.iter().any(is_it)) && !rules.iter().any(is_it) {
                 rules.push(Rule::of(kind));
