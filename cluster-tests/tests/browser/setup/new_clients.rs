@@ -143,6 +143,12 @@ fn every_form(stage: &Stage, node: &Node) -> Result<()> {
             stage.inspect(&format!("client-new-{name}"))?;
         }
         stage.click("Add")?;
+        if tab == "OpenID Connect" {
+            // The first portal lets a password enrol a factor, until the policy requires an invitation.
+            stage.see("Enrol a factor at what you are adding")?;
+            stage.click("Allow these weaker logins")?;
+            stage.click("Add")?;
+        }
         let client = stored(node, &format!("clients/{name}")).context(tab)?;
         let application = client["application"].as_str().context("no application")?;
         ensure!(
@@ -176,7 +182,7 @@ fn named_products(stage: &Stage, node: &Node) -> Result<()> {
         stage.inspect(&format!("client-product-{protocol}"))?;
         stage.click("Add")?;
         stage.see(&format!("Instructions in the manual: {product}"))?;
-        stage.took(5)?;
+        stage.took(4 + u32::try_from(fields.len())?)?;
         ensure!(stored(node, &format!("clients/{}", protocol.repeat(2)))?[protocol].is_object());
     }
     Ok(())
