@@ -126,6 +126,12 @@ impl Company {
         api.add_application(users::APPLICATION, &["password", "code"])?;
         users::create_client(&api, "office-vpn", sources.gateway, SECRET, false)?;
         users::create_client(&api, "remote-desktop", sources.passcode, SECRET, true)?;
+        // The clock is about to skip from day to day, which the alert would report for as long as the test runs.
+        api.post(
+            "/api/v1/alert-rules",
+            &json!({"name": "made-up-past", "rule": "clock_jumped"}),
+        )?;
+        api.ask("POST", "/api/v1/alert-rules/made-up-past/disable", None)?;
         users::import_all(&api, &self.people)?;
         users::import_all(&api, &[Person::new(ADMINISTRATOR)])?;
         api.set_role(ADMINISTRATOR, "super_admin").map(drop)

@@ -39,6 +39,8 @@ pub fn each_number_is_its_list(browser: &Browser, company: &mut Company) -> Resu
         })?;
     }
     comes_to_show(browser, "/", "Logins work at all sites")?;
+    let warnings = browser.texts(".home-headline li, .home-tasks .warning")?;
+    ensure!(warnings.is_empty(), "a healthy cluster warns: {warnings:?}");
     browser.picture_of_top("dashboard", 800)?;
     let links = numbers(browser, ".home-totals a, .home-shares a")?;
     ensure!(links.len() >= 6, "totals, methods or reasons are missing: {links:?}");
