@@ -77,7 +77,7 @@ impl HttpsClient {
             if proxy.is_some() {
                 head.uri = url.clone();
             }
-            let login = ProxyLogin::start(proxy, kind)?;
+            let login = ProxyLogin::start(proxy, kind.into_str())?;
             if let Some(login) = &login {
                 head.headers
                     .insert(header::PROXY_AUTHORIZATION, login.authorization.parse()?);
@@ -107,7 +107,24 @@ pub async fn reach(
     proxy: Option<&Proxy>,
     timeout: Duration,
 ) -> Result<TcpStream, BoxError> {
-    let login = ProxyLogin::start(proxy, kind)?;
+    reach_for(kind.into_str(), server, proxy, timeout).await
+}
+
+/// Like [`reach`], for another node of the cluster.
+///
+/// # Errors
+/// As there.
+pub async fn reach_node(node: (&str, u16), proxy: &Proxy, timeout: Duration) -> Result<TcpStream, BoxError> {
+    reach_for("node", node, Some(proxy), timeout).await
+}
+
+async fn reach_for(
+    service: &'static str,
+    server: (&str, u16),
+    proxy: Option<&Proxy>,
+    timeout: Duration,
+) -> Result<TcpStream, BoxError> {
+    let login = ProxyLogin::start(proxy, service)?;
     let (host, port) = proxy.map_or(Ok(server), |it| split(&it.server, 80))?;
     let mut stream = connect(&resolve(host, port).await?, ConnectTimeout::Each(timeout)).await?;
     if proxy.is_some() {

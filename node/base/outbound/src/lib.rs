@@ -40,7 +40,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 pub use account::{Account, LoginResult, LoginTurn, OtherNodes};
 pub use certificate::{CertificateRefused, Leaf};
-pub use client::{BoxError, HttpsClient, reach};
+pub use client::{BoxError, HttpsClient, reach, reach_node};
 pub use connect::{ConnectError, ConnectTimeout, connect, plain};
 pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};

@@ -13,7 +13,7 @@ use quorate_message::{Message, msg};
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
-use crate::{Account, LoginResult, Proxy, ServiceKind, limits::PROXY_ACCOUNTS};
+use crate::{Account, LoginResult, Proxy, limits::PROXY_ACCOUNTS};
 
 /// By a digest of proxy, user and password, so that a new password is tried at once.
 static ACCOUNTS: Mutex<BTreeMap<Vec<u8>, Arc<Account>>> = Mutex::new(BTreeMap::new());
@@ -28,12 +28,12 @@ pub(crate) struct ProxyLogin {
 
 impl ProxyLogin {
     /// `None` if no password is needed. Fails if it is unavailable or paused.
-    pub fn start(proxy: Option<&Proxy>, kind: ServiceKind) -> Result<Option<Self>, Message> {
+    pub fn start(proxy: Option<&Proxy>, service: &'static str) -> Result<Option<Self>, Message> {
         let authorization = proxy.map(Proxy::authorization).transpose()?.flatten();
         let Some((proxy, authorization)) = proxy.zip(authorization) else {
             return Ok(None);
         };
-        let (account, service) = (account_of(&proxy.server, &authorization), kind.into_str());
+        let account = account_of(&proxy.server, &authorization);
         match account.doubt(service) {
             Some(refusal) if !account.claim(service) => Err(refusal),
             _ => Ok(Some(Self {
@@ -73,7 +73,7 @@ mod tests {
     use tokio::{io::AsyncWriteExt, net::TcpListener};
 
     use super::*;
-    use crate::{Content, limits::RESPONSE, reach};
+    use crate::{Content, ServiceKind, limits::RESPONSE, reach};
 
     #[tokio::test]
     async fn a_refusal_pauses_only_that_password_for_that_service() {
@@ -89,8 +89,8 @@ mod tests {
         };
         let reaching = reach(ServiceKind::Acme, ("ca.test", 443), Some(&wrong), RESPONSE);
         assert!(tokio::join!(reaching, refusing).0.is_err());
-        assert!(ProxyLogin::start(Some(&wrong), ServiceKind::Acme).is_err());
-        assert!(ProxyLogin::start(Some(&wrong), ServiceKind::Recaptcha).is_ok());
-        assert!(ProxyLogin::start(Some(&new), ServiceKind::Acme).is_ok());
+        assert!(ProxyLogin::start(Some(&wrong), ServiceKind::Acme.into_str()).is_err());
+        assert!(ProxyLogin::start(Some(&wrong), ServiceKind::Recaptcha.into_str()).is_ok());
+        assert!(ProxyLogin::start(Some(&new), ServiceKind::Acme.into_str()).is_ok());
     }
 }
