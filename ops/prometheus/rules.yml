@@ -280,7 +280,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} reaches node {{ $labels.peer }} only through a third node"
-          description: Both nodes are running. Allow UDP traffic between their cluster ports.
+          description: Both nodes are running. Allow UDP or TCP traffic between their cluster ports.
           manual: "{{ $externalLabels.quorate_console }}/manual/install/sites#a-broken-link"
 
       - alert: QuorateInternalError

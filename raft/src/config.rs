@@ -1,6 +1,9 @@
 //! Consensus settings. The defaults suit any distance, because the times grow with the measured round trips.
 
 use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use quorate_outbound::Proxy;
 
 use crate::errors::StartError;
 use crate::{Rank, limits};
@@ -66,4 +69,32 @@ impl Config {
         };
         Err(StartError::Config(problem.to_owned()))
     }
+}
+
+/// How a node reaches the others, and is reached by them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Connectivity {
+    /// The cluster port for UDP. None for a replica that only dials out, which needs TCP.
+    pub listen: Option<SocketAddr>,
+    /// None if TCP is turned off.
+    pub tcp: Option<Tcp>,
+}
+
+impl Connectivity {
+    /// Where the node accepts tunnels.
+    #[must_use]
+    pub fn tcp_ports(&self) -> &[SocketAddr] {
+        self.tcp.as_ref().map_or(&[], |tcp| &tcp.listen)
+    }
+}
+
+/// How a node uses TCP where UDP does not get through.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Tcp {
+    /// Where it accepts tunnels.
+    pub listen: Vec<SocketAddr>,
+    /// A port that is tried at other nodes besides that of their address.
+    pub second_port: Option<u16>,
+    /// An HTTP proxy for all tunnels that it dials.
+    pub proxy: Option<Proxy>,
 }

@@ -9,7 +9,7 @@
 //! | [`Raft`] | the handle: start, propose, read, change the membership, stop |
 //! | `proposer` | batches many commands into one entry, from any node; *unknown* unless certain |
 //! | `store` | openraft's log and state machine on `quorate-storage` and a [`Machine`] |
-//! | `transport` | QUIC with mutual TLS; one stream per RPC; snapshots on their own connection; relays; clones |
+//! | `transport` | QUIC with mutual TLS, over UDP or TCP; one stream per RPC; snapshots on their own connection; relays; clones |
 //! | [`ports`] | network, log and threads, which a simulation replaces |
 //! | `campaign` | the election timer, pre-votes and votes |
 //! | `elections` | how long an election may take |
@@ -89,7 +89,7 @@ mod transport;
 pub mod trust;
 mod types;
 
-pub use config::Config;
+pub use config::{Config, Connectivity, Tcp};
 pub use disk::DiskStatus;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStatus;
@@ -107,4 +107,5 @@ pub use rank::{Rank, ReluctanceGuard};
 pub use start::Environment;
 pub use status::{Counters, LinkState, LinkStatus, RaftStatus, Role, Standing};
 pub use store::found_on;
+pub use transport::tunnel::{accepts_tunnels, frames as tunnel_frames};
 pub use trust::Trust;

@@ -169,6 +169,55 @@ pub const CONNECT_TIMEOUT_MS: u64 = 2_000;
 /// time.
 pub const RECONNECT_MS: u64 = 100;
 
+/// How long a handshake over UDP is alone before one over TCP starts, in milliseconds, as in Happy Eyeballs (RFC 8305).
+/// TCP takes two round trips more, so UDP also wins between distant sites. A second TCP port waits as long.
+pub const UDP_HEAD_START_MS: u64 = 250;
+/// The same for a paced replica: QUIC repeats its first packet after three times [`PACED_INITIAL_RTT_MS`].
+pub const PACED_UDP_HEAD_START_MS: u64 = 3_200;
+/// How much longer than the opening of a tunnel a last handshake over UDP may take, in milliseconds: a busy machine's
+/// delay.
+pub const UDP_LAST_CHANCE_MS: u64 = 100;
+/// The first pause before UDP is tried again beside a tunnel. It doubles.
+pub const UDP_RETRY: Duration = Duration::from_secs(2);
+/// The longest such pause. An attempt sends up to 15 kB, which is then little beside the probes.
+pub const UDP_RETRY_MAX: Duration = Duration::from_secs(60);
+/// How long UDP has to work before a link returns to it. That doubles whenever UDP fails again, because each failure
+/// interrupts the link for [`IDLE_TIMEOUT_MS`].
+pub const UDP_STEADY: Duration = Duration::from_secs(10);
+/// The longest such time. UDP that has worked for so long starts again with the shortest.
+pub const UDP_STEADY_MAX: Duration = Duration::from_secs(600);
+/// Interval of the large probes that test UDP meanwhile, unless the link's own probes are rarer.
+pub const UDP_TRIAL_PROBE: Duration = Duration::from_secs(1);
+/// After so many connections in a row have fallen silent soon after their handshake, TCP is tried first. One may have
+/// met a peer that was just stopping.
+pub const BRIEF_UDP_CONNECTIONS: u32 = 2;
+/// The least time between two requests to a proxy for one destination, in milliseconds. Proxies log each one.
+pub const PROXY_PAUSE_MS: u64 = 1_000;
+/// Most bytes of a datagram in a tunnel: the size of quinn's buffers.
+pub const TUNNEL_DATAGRAM_BYTES: usize = 1_472;
+/// Most bytes of a TCP segment: what a packet of 1,280 bytes holds with IPv6.
+pub const TUNNEL_SEGMENT_BYTES: u32 = 1_220;
+/// Bytes that wait for a tunnel before QUIC is made to wait: one TLS record.
+pub const TUNNEL_QUEUE_BYTES: usize = 16 << 10;
+/// Bytes that may wait unsent in the kernel: as many again.
+pub const TUNNEL_UNSENT_BYTES: u32 = 16 << 10;
+/// The kernel ends a tunnel whose data is not acknowledged for this long, in milliseconds. That is longer than a
+/// handshake waits on a narrow line, and a closed tunnel does not keep sending for minutes.
+pub const TUNNEL_STALL_MS: u64 = 10_000;
+/// Datagrams that a tunnel reads ahead of QUIC: two TLS records.
+pub const TUNNEL_RECEIVED_DATAGRAMS: usize = 32;
+/// Bytes that are read from a tunnel before its other end has shown who it is: twice [`STRANGER_WINDOW_BYTES`].
+pub const STRANGER_TUNNEL_BYTES: usize = 128 << 10;
+/// Bytes that are read from a tunnel before other tasks have their turn. At worst, they cost as much as a handshake.
+pub const TUNNEL_TURN_BYTES: usize = 4 << 10;
+/// How long an accepted tunnel outlasts its connection, in milliseconds, so that the caller can read why it was closed.
+pub const TUNNEL_LINGER_MS: u64 = 2_000;
+/// How often a tunnel is offered as the way back to a replica that only dials out, in milliseconds.
+pub const SEAT_CHECK_MS: u64 = 200;
+/// How often such a replica looks for new nodes at the voters' addresses while no voter answers. Each look costs a
+/// handshake.
+pub const NEW_VOTERS_CHECK: Duration = Duration::from_secs(10);
+
 /// Entries or snapshots that a peer may refuse in a row before the pauses grow: a peer that has restarted refuses them
 /// for about a second.
 pub const QUICK_RETRIES: u32 = 15;

@@ -25,6 +25,10 @@ use crate::{NodeInfo, limits};
 
 type Changes = ChangeMembers<u64, EngineNode>;
 
+/// Why a node needs an address.
+pub const ONLY_REPLICAS_DIAL_OUT: &str = "only a replica can run without a cluster port, and only from cluster level 6; remove cluster.outbound_only from \
+     this node's configuration";
+
 /// Has the leader make a change; works on any node.
 ///
 /// # Errors
@@ -203,6 +207,10 @@ async fn add_learner(shared: &Shared, id: u64, info: NodeInfo) -> Result<(), Cha
             "node {id} was removed from this cluster"
         )));
     }
+    // Busy, because a leader that has just been elected may not have applied the replica's admission yet.
+    if info.is_outbound_only() && (votes(shared, id) || !shared.admission.may_be_outbound_only(id)) {
+        return Err(ChangeDeclined::Busy(ONLY_REPLICAS_DIAL_OUT.to_owned()));
+    }
     let (membership, info) = (shared.membership(), Arc::new(info));
     let nodes = BTreeMap::from([(id, info.clone())]);
     match membership.membership().get_node(&id) {
@@ -227,6 +235,10 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
     }
     if shared.admission.is_replica(id) {
         return Err(ChangeDeclined::Refused(format!("node {id} is a replica")));
+    }
+    // Only its address tells a voter from its clone.
+    if shared.nodes().get(&id).is_some_and(NodeInfo::is_outbound_only) {
+        return Err(ChangeDeclined::Refused(ONLY_REPLICAS_DIAL_OUT.to_owned()));
     }
     if let Some(lag) = lag_of(shared, id).filter(|lag| *lag > limits::PROMOTE_LAG_ENTRIES) {
         return Err(ChangeDeclined::Busy(format!("node {id} is still {lag} entries behind")));

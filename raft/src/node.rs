@@ -12,12 +12,20 @@ pub struct NodeInfo {
     pub name: String,
     /// The site where the node is; nodes of one site may fail together.
     pub site: String,
-    /// `host:port` (UDP) where peers reach the node's consensus transport.
+    /// `host:port` where peers reach the node's consensus transport. Empty for a replica that only dials out.
     pub cluster: String,
     /// `host:port` (UDP) where the node answers RADIUS.
     pub radius: String,
     /// `host:port` (TCP) where the node answers HTTPS.
     pub https: String,
+}
+
+impl NodeInfo {
+    /// Whether the node has no cluster port, and is called back through its own tunnels.
+    #[must_use]
+    pub fn is_outbound_only(&self) -> bool {
+        self.cluster.is_empty()
+    }
 }
 
 /// What a node proves its identity to its peers with.

@@ -4,7 +4,6 @@
 //! clock, so that a seed determines everything.
 
 use std::io;
-use std::net::SocketAddr;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -32,7 +31,7 @@ pub trait Network: Send + Sync + 'static {
     ///
     /// # Errors
     /// A description for the log.
-    async fn connect(&self, node: u64, address: &str, pace: Pace) -> Result<Arc<dyn Link>, String>;
+    async fn connect(&self, node: u64, address: &str, pace: Pace, route: Route) -> Result<Arc<dyn Link>, String>;
 
     /// Takes another certificate and other authorities. A simulated network has none.
     ///
@@ -55,11 +54,27 @@ pub trait Network: Send + Sync + 'static {
         0
     }
 
-    /// The address at which others reach this node, with the port that the system chose.
-    fn local_addr(&self) -> SocketAddr;
+    /// Whether this node uses UDP at all.
+    fn has_udp(&self) -> bool {
+        true
+    }
 
     /// Closes everything, and notifies peers if there is time.
     async fn close(&self);
+}
+
+/// How a connection gets to a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Route {
+    /// Over UDP if that answers, and otherwise over TCP.
+    Any,
+    /// Only over UDP.
+    Udp,
+    /// Over TCP if that answers soon.
+    Tcp,
+    /// Back through the tunnel that the node has dialled for this [`Caller::connection`]. That does not show that the
+    /// node is at its address, so it is only for replicas that have none.
+    Back(u64),
 }
 
 /// Who has sent a request.
@@ -74,8 +89,8 @@ pub struct Caller {
 /// The datagrams of one connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Datagrams {
-    /// The largest UDP payload that is known to get through, in bytes.
-    pub largest_bytes: u16,
+    /// The largest UDP payload that is known to get through, in bytes; none in a tunnel.
+    pub largest_bytes: Option<u16>,
     /// Packets sent since the connection was opened.
     pub sent: u64,
     /// Those of them that were lost.
@@ -102,6 +117,11 @@ pub trait Link: Send + Sync + 'static {
 
     /// The number by which both ends know this connection; see [`Caller::connection`].
     fn id(&self) -> u64;
+
+    /// The route that this connection has taken.
+    fn route(&self) -> Route {
+        Route::Udp
+    }
 
     /// What the connection has counted; none on a network without datagrams.
     fn datagrams(&self) -> Option<Datagrams> {

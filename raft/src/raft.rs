@@ -1,7 +1,6 @@
 //! The handle: start, propose, read, change the membership, stop.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -31,7 +30,8 @@ use crate::status::{self, RaftStatus, Role};
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
 use crate::{
-    Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, leases, limits, named_leader,
+    Admission, Config, Connectivity, Machine, NodeInfo, PeerService, WallClock, absence, barrier, leases, limits,
+    named_leader,
 };
 
 /// What consensus is built on.
@@ -108,16 +108,16 @@ impl Drop for Owner {
 }
 
 impl Raft {
-    /// Starts consensus on its own threads and listens on `listen` (UDP).
+    /// Starts consensus on its own threads, and listens for other nodes.
     ///
-    /// Blocks until the socket is bound, the newest snapshot is loaded and the log is replayed. Do not call it on a
+    /// Blocks until the ports are open, the newest snapshot is loaded and the log is replayed. Do not call it on a
     /// busy executor.
     ///
     /// # Errors
     /// See [`StartError`].
     pub fn start(
         config: Config,
-        listen: SocketAddr,
+        connectivity: Connectivity,
         identity: Identity,
         info: NodeInfo,
         mut deps: Deps,
@@ -135,7 +135,7 @@ impl Raft {
         let starter = handle.clone();
         let starting = std::thread::Builder::new()
             .name("quorate-start".into())
-            .spawn(move || starter.block_on(start::start(config, listen, identity, info, deps)))?;
+            .spawn(move || starter.block_on(start::start(config, connectivity, identity, info, deps)))?;
         let started = starting
             .join()
             .unwrap_or_else(|_| Err(StartError::Storage("the machine panicked".into())));
@@ -154,12 +154,6 @@ impl Raft {
                 Err(error)
             }
         }
-    }
-
-    /// The UDP address consensus listens on (with the port that the system chose, if it was 0).
-    #[must_use]
-    pub fn local_addr(&self) -> SocketAddr {
-        self.owner.shared.network.local_addr()
     }
 
     /// Starts consensus on the caller's runtime and network, for simulations. Only the ids in `identity` are used.

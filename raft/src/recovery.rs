@@ -6,7 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,10 +16,9 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use crate::errors::StartError;
-use crate::ports::{Link, Log, Network, Pace};
-use crate::transport::quic::{self, Quic};
-use crate::transport::tls;
-use crate::{Identity, NodeInfo, batch, limits, previous_cluster};
+use crate::ports::{Link, Log, Network, Pace, Route};
+use crate::transport::quic::{Quic, Unconnected};
+use crate::{Connectivity, Identity, NodeInfo, batch, limits, previous_cluster};
 
 /// Where a node's log ends, and who the members were by then.
 #[derive(Debug, Clone)]
@@ -112,17 +110,16 @@ pub enum Presence {
     Other(String),
 }
 
-/// Tries to reach all other members at once. Sends from `listen`, where the node would listen if it ran, because
-/// firewalls may let nothing else through.
+/// Tries to reach all other members at once. A replica that only dials out is always silent.
 ///
 /// # Errors
 /// When this node cannot ask.
 pub async fn call_roll(
     identity: &Identity,
-    listen: SocketAddr,
+    connectivity: &Connectivity,
     members: &BTreeMap<u64, NodeInfo>,
 ) -> Result<BTreeMap<u64, Presence>, StartError> {
-    let network = Arc::new(Quic::new(tls::client_endpoint(listen)?, identity.clone())?);
+    let network = Arc::new(Quic::for_asking(connectivity, identity.clone())?);
     let mut calls = JoinSet::new();
     for (&id, member) in members.iter().filter(|(id, _)| **id != identity.node_id) {
         let (network, address) = (network.clone(), member.cluster.clone());
@@ -134,14 +131,11 @@ pub async fn call_roll(
 }
 
 async fn call(network: &Quic, id: u64, address: &str) -> Presence {
-    if quic::resolve(address).await.is_err() {
-        return Presence::Silent;
-    }
-    match network.connect(id, address, Pace::Full).await {
+    match network.call(id, address, Pace::Full, Route::Any).await {
         Ok(link) if was_recovered(&*link).await => Presence::Other("it was recovered".to_owned()),
         Ok(_) => Presence::Running,
-        Err(why) if why == quic::NO_ANSWER => Presence::Silent,
-        Err(why) => Presence::Other(why),
+        Err(Unconnected::Silent(_)) => Presence::Silent,
+        Err(Unconnected::Other(why)) => Presence::Other(why),
     }
 }
 

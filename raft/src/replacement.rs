@@ -25,12 +25,11 @@ use crate::errors::StartError;
 use crate::join::{AdmissionError, Successor};
 use crate::membership::{is_joint, not_leader};
 use crate::node::Identity;
-use crate::ports::{CallError, Network, Pace};
+use crate::ports::{CallError, Network, Pace, Route};
 use crate::shared::Shared;
 use crate::transport::quic::Quic;
-use crate::transport::tls;
 use crate::transport::wire::{self, ChangeDeclined, Request, Response};
-use crate::{NodeInfo, limits};
+use crate::{Connectivity, NodeInfo, limits};
 
 /// Why there is no successor.
 #[derive(Debug, thiserror::Error)]
@@ -47,8 +46,7 @@ pub enum ReplacementError {
 }
 
 /// Asks the cluster for a successor of the node that `identity` proves, for the key that `csr_der` (PKCS #10) was made
-/// with. Asking again with the same key gets the same answer. Sends from `listen`, the address the node would listen on
-/// if it ran.
+/// with. Asking again with the same key gets the same answer.
 ///
 /// # Errors
 /// See [`ReplacementError`].
@@ -56,14 +54,16 @@ pub async fn ask(
     identity: &Identity,
     csr_der: &[u8],
     info: &NodeInfo,
-    listen: SocketAddr,
+    connectivity: &Connectivity,
     peers: &BTreeMap<u64, NodeInfo>,
 ) -> Result<Successor, ReplacementError> {
-    let network = Quic::new(tls::client_endpoint(listen)?, identity.clone())?;
+    let network = Quic::for_asking(connectivity, identity.clone())?;
     let answer = ask_through(&network, identity.node_id, csr_der, info, peers).await;
     network.close().await;
     drop(network);
-    until_free(listen).await;
+    if let Some(listen) = connectivity.listen {
+        until_free(listen).await;
+    }
     answer
 }
 
@@ -84,7 +84,9 @@ async fn ask_through(
     info: &NodeInfo,
     peers: &BTreeMap<u64, NodeInfo>,
 ) -> Result<Successor, ReplacementError> {
-    let others = peers.iter().filter(|(id, _)| **id != damaged);
+    let others = peers
+        .iter()
+        .filter(|(id, peer)| **id != damaged && !peer.is_outbound_only());
     let mut to_ask: Vec<(u64, String)> = others.map(|(id, peer)| (*id, peer.cluster.clone())).collect();
     let mut asked = BTreeSet::new();
     let mut why = "this node knows no other member".to_owned();
@@ -116,7 +118,7 @@ async fn ask_one(
     address: &str,
     request: &Request,
 ) -> Result<Result<Successor, ChangeDeclined>, String> {
-    let link = network.connect(id, address, Pace::Full).await?;
+    let link = network.connect(id, address, Pace::Full, Route::Any).await?;
     let patience = Duration::from_millis(limits::CHANGE_PATIENCE_MS);
     let answer = timeout(patience, link.exchange(vec![wire::encode_head(request)])).await;
     let answer = answer.unwrap_or_else(|_| Err(CallError::Lost("no answer in time".into())));

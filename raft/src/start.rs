@@ -1,6 +1,5 @@
 //! Builds and starts the parts of a node, and stops them in order.
 
-use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -32,33 +31,58 @@ use crate::transport::credentials::Credentials;
 use crate::transport::network::ClientFactory;
 use crate::transport::peers::Peers;
 use crate::transport::quic::Quic;
+use crate::transport::sockets::Sockets;
+use crate::transport::tunnel::{Acceptor, Listener};
 use crate::transport::wire::Change;
-use crate::transport::{relay, serve, tls};
+use crate::transport::{accept, outbound_only, relay, tls};
 use crate::types::Engine;
-use crate::{Config, NodeInfo, campaign, give_way, limits, membership};
+use crate::{Config, Connectivity, NodeInfo, campaign, give_way, limits, membership};
 
-/// Starts on QUIC and threads: binds the socket, builds every part, then answers requests. Runs on the node's own
+/// Starts on QUIC and threads: opens the ports, builds every part, then answers requests. Runs on the node's own
 /// runtime.
 ///
 /// # Errors
 /// See [`StartError`].
 pub async fn start(
     config: Config,
-    listen: SocketAddr,
+    connectivity: Connectivity,
     identity: Identity,
     info: NodeInfo,
     deps: Deps,
 ) -> Result<Arc<Shared>, StartError> {
     let credentials = Credentials::new(&identity)?;
-    let endpoint = tls::endpoint(listen, &identity, &credentials)?;
-    let network = Arc::new(Quic::sharing(credentials, endpoint.clone(), identity.clone())?);
+    let open = |listen| tls::endpoint(listen, &identity, &credentials);
+    let endpoint = connectivity.listen.map(open).transpose()?;
+    let listener = Listener::open(connectivity.tcp_ports());
+    let acceptor = Acceptor::new(&credentials)?;
+    let mut network = Quic::new(
+        credentials,
+        Sockets::new(endpoint.clone(), &connectivity),
+        identity.clone(),
+    )?;
+    let dialled = match endpoint {
+        Some(_) => None,
+        None => Some(network.accept_calls_back()?),
+    };
+    let network = Arc::new(network);
     let ground = Environment {
         network: network.clone(),
         waiting: Waiting::OnThreads,
     };
     let shared = start_on(ground, config, identity, info, deps).await?;
     network.credentials.tell_time_by(shared.fence.clone());
-    tokio::spawn(serve::accept(endpoint, network, shared.clone()));
+    if let Some(endpoint) = endpoint {
+        tokio::spawn(accept::connections(endpoint, network.clone(), shared.clone()));
+        tokio::spawn(accept::tunnels(listener, acceptor, network.clone(), shared.clone()));
+    }
+    if let Some(dialled) = dialled {
+        if standing::is_voter(&shared.membership(), shared.id) {
+            stop(&shared).await;
+            return Err(StartError::Config(membership::ONLY_REPLICAS_DIAL_OUT.to_owned()));
+        }
+        tokio::spawn(outbound_only::answer_calls(dialled, network.clone(), shared.clone()));
+        tokio::spawn(outbound_only::find_new_voters(network, shared.clone()));
+    }
     Ok(shared)
 }
 

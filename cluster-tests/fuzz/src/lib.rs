@@ -32,6 +32,7 @@ mod proxy;
 mod radius;
 mod risk;
 mod saml;
+mod tunnel;
 mod upstream;
 mod webauthn;
 
@@ -138,6 +139,11 @@ pub const TARGETS: &[Target] = &[
         name: "logon",
         run: logon::run,
         seeds: logon::seeds,
+    },
+    Target {
+        name: "tunnel",
+        run: tunnel::run,
+        seeds: tunnel::seeds,
     },
 ];
 

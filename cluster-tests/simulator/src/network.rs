@@ -5,13 +5,12 @@
 //! its idle timeout. A lost frame is worse here than with QUIC, which would resend it: the exchange is never answered.
 
 use std::collections::BTreeMap;
-use std::net::{Ipv4Addr, SocketAddr};
 use std::ops::Range;
 use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quorate_raft::ports::{CallError, Caller, Link, Network, Pace};
+use quorate_raft::ports::{CallError, Caller, Link, Network, Pace, Route};
 use quorate_storage::SnapshotFile;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{oneshot, watch};
@@ -353,7 +352,7 @@ fn machine_at(address: &str) -> Option<u64> {
 
 #[async_trait::async_trait]
 impl Network for NodeNet {
-    async fn connect(&self, _node: u64, address: &str, pace: Pace) -> Result<Arc<dyn Link>, String> {
+    async fn connect(&self, _node: u64, address: &str, pace: Pace, _route: Route) -> Result<Arc<dyn Link>, String> {
         let node = machine_at(address).ok_or("no such address")?;
         let answered = {
             let mut inner = self.net.0.lock();
@@ -389,10 +388,6 @@ impl Network for NodeNet {
             state,
             broken: watch,
         }))
-    }
-
-    fn local_addr(&self) -> SocketAddr {
-        SocketAddr::from((Ipv4Addr::new(10, 0, 0, self.machine as u8), 7443))
     }
 
     async fn close(&self) {}

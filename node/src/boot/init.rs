@@ -23,7 +23,7 @@ use tokio::time::Instant;
 
 use super::authority::FoundingAuthority;
 use super::stack::{Stack, require_room};
-use super::{BootError, node_info, ports};
+use super::{BootError, node_info, ports, require_cluster_port};
 use crate::config::Config;
 
 /// The first node's number.
@@ -68,6 +68,7 @@ impl Seed {
         node_id: u64,
         level: Level,
     ) -> Result<Seed, BootError> {
+        require_cluster_port(config)?;
         let info = node_info(config)?;
         let signing = &authority.signing;
         let key = NodeKey::generate()?;
@@ -160,7 +161,10 @@ async fn found(
     *key_file = made;
     let genesis = seed.genesis(&ring);
     // Consensus of a single node needs no peers yet, so it listens on loopback only.
-    let nowhere = SocketAddr::from(([127, 0, 0, 1], 0));
+    let nowhere = quorate_raft::Connectivity {
+        listen: Some(SocketAddr::from(([127, 0, 0, 1], 0))),
+        tcp: None,
+    };
     let clock: Arc<dyn WallClock> = match &history {
         Some(history) => history.clock.clone(),
         None => Arc::new(SystemClock),

@@ -15,7 +15,7 @@ use quorate_storage::{DataDir, DataDirError};
 
 use super::init::{directory_identity, remove_partial_node};
 use super::stack::require_room;
-use super::{BootError, node_info};
+use super::{BootError, node_info, require_cluster_port};
 use crate::config::Config;
 
 /// The result of `join`.
@@ -55,6 +55,8 @@ pub async fn join(
     let token = if options.as_witness { token.for_witness() } else { token };
     if options.as_replica {
         check_replica(config, &token)?;
+    } else {
+        require_cluster_port(config)?;
     }
     let (info, root) = (node_info(config)?, &config.node.data_dir);
     keys::check_passphrase(&config.key)?;
@@ -76,7 +78,8 @@ pub async fn join(
         key: &key,
         info,
         introduction: &introduction,
-        listen: (!options.skip_address_check).then_some(config.cluster.listen),
+        connectivity: &config.connectivity(),
+        checks_address: !options.skip_address_check,
         replica: options.as_replica,
         now_ms: quorate_app::Clock::now_ms(&SystemClock),
         check_secrets: &check_secrets,
@@ -98,11 +101,12 @@ pub async fn join(
         progress("The node could not be stored. Fix the error below, then run the same command again.");
         return Err(error);
     }
+    let listening = joined.peers.values().filter(|peer| !peer.is_outbound_only());
     Ok(Joined {
         cluster_id: data_encoding::HEXLOWER.encode(&who.cluster_id),
         node_id: who.node_id,
         ca_pem: quorate_signing::pem("CERTIFICATE", &who.ca_der),
-        peers: joined.peers.values().map(|peer| peer.cluster.clone()).collect(),
+        peers: listening.map(|peer| peer.cluster.clone()).collect(),
     })
 }
 

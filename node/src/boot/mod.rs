@@ -49,8 +49,22 @@ fn node_info(config: &Config) -> Result<NodeInfo, BootError> {
         site: config.node.site.clone(),
         radius: (config.radius.advertise.clone()).unwrap_or_else(|| first(&config.radius.listen)),
         https: first(&config.https.listen),
-        cluster,
+        cluster: if config.cluster.outbound_only {
+            String::new()
+        } else {
+            cluster
+        },
     })
+}
+
+/// For a node that is to become a voter or a witness.
+fn require_cluster_port(config: &Config) -> Result<(), BootError> {
+    if config.cluster.outbound_only {
+        let why =
+            "cluster.outbound_only is only for replicas; remove it from the configuration, or join with --replica";
+        return Err(BootError::Refused(why.to_owned()));
+    }
+    Ok(())
 }
 
 /// The URL of this node's console, without a slash at its end. `None` if the node's address cannot be determined.

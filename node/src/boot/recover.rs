@@ -57,7 +57,7 @@ impl Survivor {
             BootError::Refused(format!("cannot recover from this node: {why}; {advice}"))
         })?;
         let (who, _) = identity::load(&data_dir)?;
-        let found = call_roll(&who, config.cluster.listen, &remains.end.members).await?;
+        let found = call_roll(&who, &config.connectivity(), &remains.end.members).await?;
         let running = found.iter().filter(|(_, presence)| **presence == Presence::Running);
         let reachable: BTreeSet<u64> = running.map(|(id, _)| *id).chain([who.node_id]).collect();
         if remains.end.is_majority(&reachable) && !was_reverted && stop_before.is_none() {

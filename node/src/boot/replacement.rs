@@ -33,7 +33,7 @@ pub async fn replace(config: &Config) -> Result<ReplacementResult, BootError> {
     // Saved before the first call: if the answer is lost, the next request must use the same key.
     let key = identity::successor_key(&data_dir)?;
     let csr_der = key.csr_der()?;
-    let successor = match ask(&damaged, &csr_der, &info, config.cluster.listen, &peers).await {
+    let successor = match ask(&damaged, &csr_der, &info, &config.connectivity(), &peers).await {
         Ok(successor) => successor,
         Err(ReplacementError::NotNow(why)) => return Ok(ReplacementResult::NotNow(why)),
         Err(ReplacementError::Refused(why)) => return Err(BootError::Refused(why)),

@@ -2,7 +2,6 @@
 //! consensus. Both `init` and `run` build on this.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -14,7 +13,7 @@ use quorate_member::witness::Guarded;
 use quorate_member::{former, identity, release};
 use quorate_monitoring::metrics::Observers;
 use quorate_raft::previous_cluster::PreviousCluster;
-use quorate_raft::{Deps, NodeInfo, Raft, Rank, StartError, WallClock};
+use quorate_raft::{Connectivity, Deps, NodeInfo, Raft, Rank, StartError, WallClock};
 use quorate_replica::{Archive, ClusterReplica, HaltReason, PeerAnswers, Published, StateMachine, View};
 use quorate_seal::KeyRing;
 use quorate_storage::{DataDir, DurableLog, LogOptions, PostingStore, Reserve, SegmentStore, SnapshotStore};
@@ -44,11 +43,11 @@ pub struct Stack {
 }
 
 impl Stack {
-    /// Opens everything in `data_dir` and starts consensus on `listen`. The time of `clock` is written into the log.
+    /// Opens everything in `data_dir` and starts consensus. The time of `clock` is written into the log.
     pub fn start(
         config: &Config,
         data_dir: DataDir,
-        listen: SocketAddr,
+        connectivity: Connectivity,
         info: NodeInfo,
         keys: &Arc<KeyRing>,
         observers: Observers,
@@ -91,7 +90,7 @@ impl Stack {
         };
         let settings = Merged::new(config, published.clone(), keys.clone());
         let consensus = consensus(config, settings.now().rank());
-        let raft = Raft::start(consensus, listen, who.clone(), info, deps).map_err(|error| match error {
+        let raft = Raft::start(consensus, connectivity, who.clone(), info, deps).map_err(|error| match error {
             StartError::Gap { .. } => quarantine(error.to_string()),
             other => other.into(),
         })?;

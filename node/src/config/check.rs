@@ -41,11 +41,8 @@ fn election_outlasts_heartbeats(config: &Config, lines: &Lines, mistakes: &mut M
     }
 }
 
-/// RADIUS and cluster both use UDP; HTTPS uses TCP and conflicts only with itself.
-fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_>) {
-    let mut udp: Vec<(&str, SocketAddr)> = Vec::new();
-    udp.extend(config.radius.listen.iter().map(|a| ("radius.listen", *a)));
-    udp.push(("cluster.listen", config.cluster.listen));
+/// The TCP ports that the file names, with their settings.
+pub(super) fn tcp_listeners(config: &Config) -> Vec<(&'static str, SocketAddr)> {
     let mut tcp: Vec<(&str, SocketAddr)> = config.https.listen.iter().map(|a| ("https.listen", *a)).collect();
     tcp.extend(config.console.listen.iter().map(|a| ("console.listen", *a)));
     tcp.extend(config.portals.listen.iter().map(|a| ("portals.listen", *a)));
@@ -53,8 +50,23 @@ fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_
     tcp.extend(radsec.map(|a| ("radius.radsec_listen", *a)));
     tcp.extend(config.ldap.listen.iter().map(|a| ("ldap.listen", *a)));
     tcp.extend(config.ldap.ldaps_listen.iter().map(|a| ("ldap.ldaps_listen", *a)));
+    tcp.extend(
+        config
+            .cluster
+            .second_tcp_address()
+            .map(|a| ("cluster.second_tcp_port", a)),
+    );
+    tcp
+}
+
+/// For TCP, the cluster port gives way to any other.
+fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_>) {
+    let mut udp: Vec<(&str, SocketAddr)> = Vec::new();
+    udp.extend(config.radius.listen.iter().map(|a| ("radius.listen", *a)));
+    udp.push(("cluster.listen", config.cluster.listen));
     let accounting = config.radius.accounting_listen.iter();
     udp.extend(accounting.map(|a| ("radius.accounting_listen", *a)));
+    let tcp = tcp_listeners(config);
     for (transport, sockets) in [("UDP", udp), ("TCP", tcp)] {
         for (i, (setting, address)) in sockets.iter().enumerate() {
             for (other, earlier) in &sockets[..i] {
@@ -69,7 +81,7 @@ fn ports_are_distinct(config: &Config, lines: &Lines, mistakes: &mut Mistakes<'_
 }
 
 /// Whether the two cannot be bound at the same time; `[::]` also takes the port for IPv4.
-fn overlap(a: SocketAddr, b: SocketAddr) -> bool {
+pub(super) fn overlap(a: SocketAddr, b: SocketAddr) -> bool {
     let everything = |x: SocketAddr| x.ip().is_unspecified() && x.is_ipv6();
     let all_of_family = |x: SocketAddr, y: SocketAddr| x.ip().is_unspecified() && x.is_ipv4() == y.is_ipv4();
     a.port() == b.port()

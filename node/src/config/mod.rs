@@ -14,6 +14,7 @@
 mod advertise;
 mod backup;
 mod check;
+mod connectivity;
 pub mod describe;
 mod mistake;
 mod proxy;
@@ -133,12 +134,20 @@ pub struct Ldap {
     pub ldaps_listen: Vec<SocketAddr>,
 }
 
-/// `[cluster]`: consensus between the nodes, over QUIC (UDP).
+/// `[cluster]`: consensus between the nodes, over QUIC.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cluster {
     pub listen: SocketAddr,
     /// HOST:PORT at which the other nodes reach this one; see [`Config::advertised`].
     pub advertise: Option<String>,
+    /// Whether this node accepts and opens TCP connections where UDP does not get through.
+    pub tcp: bool,
+    /// A TCP port on which this node listens too, and which it tries at other nodes.
+    pub second_tcp_port: Option<u16>,
+    /// The HTTP proxy for its TCP connections to other nodes.
+    pub proxy: Option<quorate_outbound::Proxy>,
+    /// Whether this replica has no cluster port. It connects to the others, which answer through its connections.
+    pub outbound_only: bool,
     /// Interval of the leader's heartbeats, in milliseconds.
     pub heartbeat_ms: u64,
     /// A follower that hears from no leader starts an election after a time in this range, in milliseconds. Long round

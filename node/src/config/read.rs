@@ -165,6 +165,7 @@ fn read_cluster(section: &mut Section<'_, '_>, cluster: &mut Cluster) {
         section.complain("replace_dead_after_s", problem, right);
     }
     cluster.spare = section.flag("spare", false);
+    super::connectivity::read(section, cluster);
     let site = |site: &str| (!site.trim().is_empty()).then(|| site.to_owned());
     cluster.preferred_sites = section.list("preferred_sites", "the name of a site", "ankara", site);
     let peer = |text: &str| {
@@ -379,6 +380,10 @@ impl Config {
             cluster: Cluster {
                 listen: any(7443),
                 advertise: None,
+                tcp: true,
+                second_tcp_port: None,
+                proxy: None,
+                outbound_only: false,
                 heartbeat_ms: 60,
                 election_timeout_min_ms: 150,
                 election_timeout_max_ms: 300,

@@ -158,3 +158,18 @@ fn no_text_whatever_makes_it_panic() {
         let _ = Config::from_text(Path::new("cut.toml"), &whole[end..]);
     }
 }
+
+#[test]
+fn a_listener_that_has_the_cluster_port_for_tcp_keeps_it() {
+    let ports = |text| Vec::from_iter(read(text).connectivity().tcp_ports().iter().map(SocketAddr::port));
+    assert_eq!(ports(""), [7443]);
+    assert_eq!(
+        ports("https.listen = [\"192.0.2.1:7443\"]\ncluster.second_tcp_port = 8443"),
+        [8443]
+    );
+    assert_eq!(
+        ports("cluster.outbound_only = true\ncluster.second_tcp_port = 443"),
+        [0; 0]
+    );
+    assert_eq!(ports("cluster.tcp = false"), [0; 0]);
+}

@@ -42,6 +42,12 @@ impl Config {
         out.header("[cluster]");
         out.text("listen", &self.cluster.listen.to_string());
         out.optional_text("advertise", &self.cluster.advertise);
+        out.plain("tcp", self.cluster.tcp);
+        if let Some(port) = self.cluster.second_tcp_port {
+            out.plain("second_tcp_port", port);
+        }
+        out.proxy("proxy", &self.cluster.proxy);
+        out.plain("outbound_only", self.cluster.outbound_only);
         out.plain("heartbeat_ms", self.cluster.heartbeat_ms);
         out.plain("election_timeout_min_ms", self.cluster.election_timeout_min_ms);
         out.plain("election_timeout_max_ms", self.cluster.election_timeout_max_ms);

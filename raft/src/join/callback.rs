@@ -1,13 +1,13 @@
 //! Checks that the cluster reaches a joining machine at the address that it advertises.
 //!
 //! The machine listens on its cluster port with a certificate from a temporary authority, whose fingerprint is in its
-//! request. A completed handshake shows that full-sized datagrams pass in both directions, and that no other machine
-//! has the address. Nothing else is sent.
+//! request. A completed handshake shows that full-sized datagrams pass in both directions, over UDP or TCP, and that no
+//! other machine has the address. Nothing else is sent.
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use quinn::{ConnectionError, Endpoint};
+use quinn::{ConnectionError, Endpoint, Incoming};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
@@ -15,8 +15,9 @@ use super::pinned;
 use crate::errors::StartError;
 use crate::pki::{ClusterCa, NodeKey, PkiError, Validity};
 use crate::transport::credentials::Credentials;
-use crate::transport::quic::{self, DialError};
+use crate::transport::sockets::{DialError, Sockets};
 use crate::transport::tls;
+use crate::transport::tunnel::{self, Acceptor};
 use crate::{Identity, Trust, limits, replacement};
 
 /// Answers the call on the joining machine.
@@ -28,11 +29,16 @@ pub struct Listener {
 }
 
 impl Listener {
-    pub fn open(listen: SocketAddr) -> Result<Self, StartError> {
+    pub fn open(listen: SocketAddr, tcp_ports: &[SocketAddr]) -> Result<Self, StartError> {
         let identity = temporary_identity().map_err(tls::unusable)?;
-        let endpoint = tls::endpoint(listen, &identity, &Credentials::new(&identity)?)?;
+        let credentials = Credentials::new(&identity)?;
+        let endpoint = tls::endpoint(listen, &identity, &credentials)?;
         let mut answering = JoinSet::new();
         answering.spawn(answer(endpoint.clone()));
+        answering.spawn(answer_tunnels(
+            tunnel::Listener::open(tcp_ports),
+            Acceptor::new(&credentials)?,
+        ));
         Ok(Self {
             fingerprint: crate::pki::fingerprint(&identity.ca_der),
             endpoint,
@@ -40,7 +46,7 @@ impl Listener {
         })
     }
 
-    /// Returns when the port is free for the node.
+    /// Returns when the ports are free for the node.
     pub async fn close(mut self) {
         let listen = self.endpoint.local_addr();
         self.endpoint.close(0u32.into(), b"done");
@@ -74,25 +80,41 @@ async fn answer(endpoint: Endpoint) {
             incoming.ignore();
             continue;
         }
+        calls.spawn(answer_one(incoming));
+    }
+}
+
+async fn answer_tunnels(mut listener: tunnel::Listener, acceptor: Acceptor) {
+    let mut calls = JoinSet::new();
+    loop {
+        let (stream, _) = listener.accept().await;
+        while calls.try_join_next().is_some() {}
+        if calls.len() >= limits::MAX_UNIDENTIFIED {
+            continue;
+        }
+        let acceptor = acceptor.clone();
         calls.spawn(async move {
-            let call = async { Some(incoming.await.ok()?.closed().await) };
-            let _ = timeout(Duration::from_millis(limits::JOIN_CONNECT_MS), call).await;
+            if let Ok((_tunnel, incoming)) = acceptor.accept(stream).await {
+                answer_one(incoming).await;
+            }
         });
     }
 }
 
-/// Calls a joining machine from this node's own socket, as consensus will.
+async fn answer_one(incoming: Incoming) {
+    let call = async { Some(incoming.await.ok()?.closed().await) };
+    let _ = timeout(Duration::from_millis(limits::JOIN_CONNECT_MS), call).await;
+}
+
+/// Calls a joining machine from this node's own sockets, as consensus will.
 ///
 /// # Errors
 /// What happened instead.
-pub async fn call(endpoint: &Endpoint, address: &str, fingerprint: [u8; 32]) -> Result<(), String> {
+pub async fn call(sockets: &Sockets, address: &str, fingerprint: [u8; 32]) -> Result<(), String> {
     let config = pinned::client_config(fingerprint).map_err(|error| error.to_string())?;
-    let patience = Duration::from_millis(limits::JOIN_CONNECT_MS);
-    let addresses = timeout(patience, quic::resolve(address)).await;
-    let addresses = addresses.map_err(|_| "the name server does not answer")??;
-    match quic::dial(endpoint, &config, &addresses, pinned::SERVER_NAME, patience).await {
-        Ok(connection) => {
-            connection.close(0u32.into(), b"done");
+    match sockets.dial(pinned::call(&config, address)).await {
+        Ok(dialled) => {
+            dialled.connection.close(0u32.into(), b"done");
             Ok(())
         }
         Err(DialError::Failed(ConnectionError::TransportError(_) | ConnectionError::ConnectionClosed(_))) => {

@@ -3,7 +3,7 @@
 //! The joining node has no certificate, and of all certificates knows only the authority's, by its fingerprint. Which
 //! node of the cluster answers does not matter.
 
-use std::net::{Ipv6Addr, SocketAddr};
+use std::net::Ipv6Addr;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -17,9 +17,9 @@ use super::proof::{Answer, Binding, Grant, Hello, INVALID_TOKEN, JoinRequest, Of
 use super::{JoinError, Joined, Token, pinned};
 use crate::node::Identity;
 use crate::pki::{NodeKey, fingerprint};
-use crate::transport::quic::{self, DialError};
+use crate::transport::sockets::{DialError, Dialled, Sockets};
 use crate::transport::{tls, wire};
-use crate::{NodeInfo, limits};
+use crate::{Connectivity, NodeInfo, limits};
 
 /// A machine that wants to become a node.
 pub struct Joiner<'a> {
@@ -31,8 +31,10 @@ pub struct Joiner<'a> {
     pub info: NodeInfo,
     /// Tells the cluster about its application, as [`crate::Deps::introduction`] does later.
     pub introduction: &'a [u8],
-    /// Where it will listen, if the cluster is to check that it reaches the advertised address.
-    pub listen: Option<SocketAddr>,
+    /// How it will reach the others, and be reached.
+    pub connectivity: &'a Connectivity,
+    /// Whether the cluster is to check that it reaches the advertised address, if there is one.
+    pub checks_address: bool,
     /// Whether it joins as a replica.
     pub replica: bool,
     /// Its wall clock, in ms since 1970.
@@ -47,7 +49,10 @@ pub struct Joiner<'a> {
 /// # Errors
 /// See [`JoinError`].
 pub async fn join(host_port: &str, joiner: &Joiner<'_>) -> Result<Joined, JoinError> {
-    let listener = joiner.listen.map(Listener::open).transpose();
+    let listener = match joiner.connectivity.listen {
+        Some(listen) if joiner.checks_address => Listener::open(listen, joiner.connectivity.tcp_ports()).map(Some),
+        _ => Ok(None),
+    };
     let listener = listener.map_err(|error| JoinError::Unfit(error.to_string()))?;
     let preamble = Preamble {
         callback: listener.as_ref().map(|listener| listener.fingerprint),
@@ -101,9 +106,9 @@ impl Joiner<'_> {
     }
 
     async fn ask(&self, host_port: &str, preamble: &Preamble) -> Result<Reply, JoinError> {
-        let connection = connect(host_port, self.token).await?;
-        let reply = self.converse(&connection, host_port, preamble).await;
-        connection.close(0u32.into(), b"done");
+        let dialled = connect(host_port, self.token, self.connectivity).await?;
+        let reply = self.converse(&dialled.connection, host_port, preamble).await;
+        dialled.connection.close(0u32.into(), b"done");
         reply
     }
 
@@ -138,6 +143,11 @@ impl Joiner<'_> {
             Answer::NoCallback(problem) => Err(JoinError::NoCallback {
                 address: self.info.cluster.clone(),
                 problem,
+                port: format!(
+                    "port {} for {}",
+                    port_of(&self.info.cluster),
+                    protocols(self.connectivity)
+                ),
             }),
             Answer::Offer(_) => Err(broken("a second offer")),
         }
@@ -162,15 +172,15 @@ impl Joiner<'_> {
     }
 }
 
-async fn connect(host_port: &str, token: &Token) -> Result<Connection, JoinError> {
-    let addresses = quic::resolve(host_port).await;
-    let addresses = addresses.map_err(|problem| unreachable(host_port, problem))?;
-    let endpoint = tls::client_endpoint((Ipv6Addr::UNSPECIFIED, 0).into());
+async fn connect(host_port: &str, token: &Token, connectivity: &Connectivity) -> Result<Dialled, JoinError> {
+    // The cluster port is taken by the listener for the callback.
+    let open = |_| tls::client_endpoint((Ipv6Addr::UNSPECIFIED, 0).into());
+    let endpoint = connectivity.listen.map(open).transpose();
     let endpoint = endpoint.map_err(|error| unreachable(host_port, error))?;
+    let sockets = Sockets::new(endpoint, connectivity);
     let config = pinned::client_config(token.ca_fingerprint).map_err(broken)?;
-    let patience = Duration::from_millis(limits::JOIN_CONNECT_MS);
     let expired = TransportErrorCode::crypto(AlertDescription::CertificateExpired.into());
-    let connected = quic::dial(&endpoint, &config, &addresses, pinned::SERVER_NAME, patience).await;
+    let connected = sockets.dial(pinned::call(&config, host_port)).await;
     connected.map_err(|error| match error {
         DialError::Failed(ConnectionError::TransportError(error)) if error.code == expired => {
             JoinError::CertificateExpired {
@@ -179,7 +189,12 @@ async fn connect(host_port: &str, token: &Token) -> Result<Connection, JoinError
         }
         // The only other TLS failure that we raise: the pinned authority did not sign this server's certificate.
         DialError::Failed(ConnectionError::TransportError(_)) => wrong_cluster(host_port),
-        DialError::NoAnswer => unreachable(host_port, "no answer; is it a node's cluster address (UDP)?"),
+        DialError::Unreachable(tried) => {
+            let (port, protocols) = (port_of(host_port), protocols(connectivity));
+            let advice =
+                format!("Check that it is a node's cluster address, and open port {port} to it for {protocols}");
+            unreachable(host_port, format!("{tried}\n{advice}"))
+        }
         other => unreachable(host_port, other),
     })
 }
@@ -194,6 +209,18 @@ async fn exchange(connection: &Connection, address: &str, message: &[u8]) -> Res
     let answer = timeout(Duration::from_millis(limits::JOIN_PATIENCE_MS), answered).await;
     let answer = answer.map_err(|_| unreachable(address, "no answer in time"))??;
     Ok(wire::decode(&Bytes::from(answer)).map_err(broken)?.0)
+}
+
+fn port_of(host_port: &str) -> &str {
+    host_port.rsplit_once(':').map_or("7443", |(_, port)| port)
+}
+
+fn protocols(connectivity: &Connectivity) -> &'static str {
+    match (&connectivity.listen, &connectivity.tcp) {
+        (Some(_), Some(_)) => "UDP or TCP",
+        (Some(_), None) => "UDP",
+        (None, _) => "TCP",
+    }
 }
 
 fn unreachable(address: &str, problem: impl ToString) -> JoinError {

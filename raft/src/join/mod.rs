@@ -85,6 +85,11 @@ pub trait Admission: Send + Sync + 'static {
         false
     }
 
+    /// Whether this node is a replica, and every member accepts tunnels. Must not block.
+    fn may_be_outbound_only(&self, node_id: u64) -> bool {
+        self.is_replica(node_id)
+    }
+
     /// Whether this node is a replica, and every member knows that idle paths to replicas carry little. Must not block.
     fn is_paced(&self, _node_id: u64) -> bool {
         false
@@ -203,14 +208,17 @@ pub enum JoinError {
     },
     /// The cluster does not reach this machine.
     #[error(
-        "the cluster cannot reach this machine at {address} (UDP): {problem}\nCheck cluster.advertise, cluster.listen \
-         and your firewalls, then run the same command again"
+        "the cluster cannot reach this machine at {address}: {problem}\nCheck cluster.advertise and cluster.listen, open \
+         {port} to this machine, then run the same command again. A replica needs no open port if it has \
+         cluster.outbound_only"
     )]
     NoCallback {
         /// The advertised address.
         address: String,
         /// What happened there.
         problem: String,
+        /// The port to open, with its protocols.
+        port: String,
     },
     /// This machine cannot become a node as it is.
     #[error("{0}")]

@@ -1,6 +1,7 @@
 //! TLS for a client that has no certificate, and knows the server's authority only by its fingerprint.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{Resumption, verify_server_cert_signed_by_trust_anchor};
@@ -10,11 +11,25 @@ use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureSc
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 
 use crate::errors::StartError;
+use crate::limits;
 use crate::pki::fingerprint;
+use crate::ports::Pace;
+use crate::transport::sockets::Call;
 use crate::transport::{credentials, tls};
 
 /// The name that such a client asks for. It is not verified.
-pub const SERVER_NAME: &str = "join.quorate.internal";
+const SERVER_NAME: &str = "join.quorate.internal";
+
+/// The call of such a client.
+pub fn call<'a>(config: &'a quinn::ClientConfig, address: &'a str) -> Call<'a> {
+    Call {
+        config,
+        address,
+        name: SERVER_NAME,
+        patience: Duration::from_millis(limits::JOIN_CONNECT_MS),
+        pace: Pace::Full,
+    }
+}
 
 /// Accepts a server whose chain contains a certificate with this fingerprint, and was signed by it.
 pub fn client_config(ca_fingerprint: [u8; 32]) -> Result<quinn::ClientConfig, StartError> {

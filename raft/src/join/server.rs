@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use quinn::{Connection, Endpoint, SendStream};
+use quinn::{Connection, SendStream};
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
@@ -12,26 +12,40 @@ use super::token::witness_secret;
 use super::{Admitted, NodeKind, callback};
 use crate::errors::BarrierError;
 use crate::shared::Shared;
+use crate::transport::quic::Quic;
 use crate::transport::{tls, wire};
 use crate::{barrier, limits};
 
 /// Hears what a machine that has connected to join has to say. It may be a stranger who says nothing, so this may be
 /// ended at any time. Once the machine has proven that it holds a valid token, another task serves it to the end.
-pub async fn hear(connection: Connection, endpoint: Endpoint, shared: Arc<Shared>) {
+/// Returns whether it has.
+pub async fn hear(connection: Connection, network: Arc<Quic>, shared: Arc<Shared>) -> bool {
     let from = connection.remote_address();
     let mut asked = match timeout(Duration::from_millis(limits::JOIN_TALK_MS), listen(connection)).await {
         Ok(Ok(asked)) => asked,
-        Ok(Err(problem)) => return tracing::warn!(%from, problem, "a node could not join"),
-        Err(_) => return tracing::info!(%from, "a machine connected to join, but sent no request"),
+        Ok(Err(problem)) => {
+            tracing::warn!(%from, problem, "a node could not join");
+            return false;
+        }
+        Err(_) => {
+            tracing::info!(%from, "a machine connected to join, but sent no request");
+            return false;
+        }
     };
     // The token may have been created a moment ago, on another node.
-    if let Err(blocker) = catch_up(&shared).await {
-        let referral = asked.referral(&shared, &blocker);
-        return asked.end(referral).await;
-    }
-    match asked.proven_secret(&shared).await {
-        Ok(secret) => drop(tokio::spawn(serve(asked, secret, endpoint, shared))),
-        Err(answer) => asked.end(answer).await,
+    let proven = match catch_up(&shared).await {
+        Ok(()) => asked.proven_secret(&shared).await,
+        Err(blocker) => Err(asked.referral(&shared, &blocker)),
+    };
+    match proven {
+        Ok(secret) => {
+            tokio::spawn(serve(asked, secret, network, shared));
+            true
+        }
+        Err(answer) => {
+            asked.end(answer).await;
+            false
+        }
     }
 }
 
@@ -85,23 +99,29 @@ async fn catch_up(shared: &Arc<Shared>) -> Result<(), String> {
     }
 }
 
-async fn serve(mut asked: Asked, secret: Zeroizing<[u8; 32]>, endpoint: Endpoint, shared: Arc<Shared>) {
+async fn serve(mut asked: Asked, secret: Zeroizing<[u8; 32]>, network: Arc<Quic>, shared: Arc<Shared>) {
+    complete(&mut asked, &secret, &network, &shared).await;
+    // A tunnel lasts as long as its connection.
+    asked.connection.close(0u32.into(), b"done");
+}
+
+async fn complete(asked: &mut Asked, secret: &[u8; 32], network: &Quic, shared: &Shared) {
     let from = asked.connection.remote_address();
     if let Some(Preamble { callback, .. }) = asked.preamble {
         if let Some(fingerprint) = callback
-            && let Err(problem) = asked.call_back(&endpoint, fingerprint, &shared).await
+            && let Err(problem) = asked.call_back(network, fingerprint, shared).await
         {
             return asked.end(Answer::NoCallback(problem)).await;
         }
-        let accepted = timeout(Duration::from_millis(limits::JOIN_TALK_MS), asked.offer(&shared)).await;
+        let accepted = timeout(Duration::from_millis(limits::JOIN_TALK_MS), asked.offer(shared)).await;
         if !matches!(accepted, Ok(Some(()))) {
             return tracing::info!(%from, "a machine did not complete its join; the join token is unused");
         }
     }
-    match timeout(Duration::from_millis(limits::JOIN_PATIENCE_MS), asked.admit(&shared)).await {
+    match timeout(Duration::from_millis(limits::JOIN_PATIENCE_MS), asked.admit(shared)).await {
         Ok(Ok(grant)) => {
             tracing::info!(%from, node_id = grant.node_id, "admitted a new node");
-            let proof = asked.binding.prove(&secret, Prover::Cluster, &grant);
+            let proof = asked.binding.prove(secret, Prover::Cluster, &grant);
             asked.end(Answer::Welcome { grant, proof }).await;
         }
         Ok(Err(reason)) => asked.end(Answer::Refused(reason)).await,
@@ -147,15 +167,16 @@ impl Asked {
             true => Vec::from_iter(shared.nodes()),
             false => Vec::new(),
         };
-        members.retain(|(id, _)| *id != shared.id && !shared.admission.is_witness(*id));
+        members
+            .retain(|(id, member)| *id != shared.id && !shared.admission.is_witness(*id) && !member.is_outbound_only());
         members.sort_by_key(|(id, _)| !answering.contains_key(id));
         let members = members.into_iter().map(|(_, member)| member.cluster).collect();
         Answer::Referral { reason, members }
     }
 
-    async fn call_back(&self, endpoint: &Endpoint, fingerprint: [u8; 32], shared: &Shared) -> Result<(), String> {
+    async fn call_back(&self, network: &Quic, fingerprint: [u8; 32], shared: &Shared) -> Result<(), String> {
         let _turn = shared.joiners.acquire().await.map_err(|e| e.to_string())?;
-        callback::call(endpoint, &self.hello.request.node.cluster, fingerprint).await
+        callback::call(&network.sockets, &self.hello.request.node.cluster, fingerprint).await
     }
 
     /// Makes the offer, and waits until the machine accepts it by opening the stream for the last answer.
@@ -195,7 +216,7 @@ impl Asked {
     }
 
     /// Sends the last answer.
-    async fn end(mut self, answer: Answer) {
+    async fn end(&mut self, answer: Answer) {
         let from = self.connection.remote_address();
         match &answer {
             Answer::Refused(problem) | Answer::Referral { reason: problem, .. } => {

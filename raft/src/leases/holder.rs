@@ -85,7 +85,7 @@ pub async fn renew(shared: Arc<Shared>) {
 async fn ask(shared: &Shared) -> Option<u64> {
     let (leader, term) = (shared.leader()?, shared.metrics(|it| it.current_term));
     if leader == shared.id {
-        return leader::grant(shared, shared.id).await;
+        return leader::grant(shared, leader::Holder::own(shared)).await;
     }
     let mut tail = [];
     tokio::select! {

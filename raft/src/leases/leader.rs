@@ -6,7 +6,7 @@
 //! - An earlier leader had its quorum before this one was elected, so its leases end within one lease of that election.
 //! - This leader has recorded each of its own before it chose the index.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 
@@ -16,8 +16,10 @@ use quorate_storage::Vote;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use super::LEASE_WITH_MARGIN;
+use crate::ports::Caller;
 use crate::shared::Shared;
 use crate::status::Tally;
+use crate::transport::peers::exchange;
 use crate::transport::wire::{Request, Response};
 use crate::types::stored_vote;
 use crate::{barrier, limits};
@@ -25,14 +27,52 @@ use crate::{barrier, limits};
 #[derive(Default)]
 pub struct Granted {
     /// When the last lease of each holder has certainly expired.
-    holders: Mutex<BTreeMap<u64, Instant>>,
+    holders: Mutex<BTreeMap<Holder, Instant>>,
     /// The last term that this node has led, and a time after its election.
     elected: Mutex<Option<(u64, Instant)>>,
     pub(super) expiries: AtomicU64,
 }
 
+/// A process with a lease.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Holder {
+    node: u64,
+    /// The one on which it has asked.
+    connection: u64,
+    was_outbound_only: bool,
+}
+
+impl Holder {
+    pub fn of(shared: &Shared, caller: Caller) -> Self {
+        Self {
+            node: caller.node,
+            connection: caller.connection,
+            was_outbound_only: shared.peers.is_outbound_only(caller.node),
+        }
+    }
+
+    pub fn own(shared: &Shared) -> Self {
+        Self {
+            node: shared.id,
+            connection: 0,
+            was_outbound_only: false,
+        }
+    }
+}
+
 impl Granted {
-    pub(super) fn unexpired(&self) -> BTreeMap<u64, Instant> {
+    fn record(&self, holder: Holder, ends: Instant) {
+        let (mut holders, now) = (self.holders.lock(), Instant::now());
+        holders.retain(|_, ends| *ends > now);
+        holders.insert(holder, ends);
+    }
+
+    /// The number of nodes whose lease has not expired.
+    pub(super) fn count(&self) -> usize {
+        BTreeSet::from_iter(self.unexpired().into_keys().map(|holder| holder.node)).len()
+    }
+
+    fn unexpired(&self) -> BTreeMap<Holder, Instant> {
         let (mut holders, now) = (self.holders.lock(), Instant::now());
         holders.retain(|_, ends| *ends > now);
         holders.clone()
@@ -40,9 +80,9 @@ impl Granted {
 }
 
 /// Grants a lease if a quorum confirms that this node leads. Returns the index from which it serves.
-pub async fn grant(shared: &Shared, holder: u64) -> Option<u64> {
+pub async fn grant(shared: &Shared, holder: Holder) -> Option<u64> {
     let ends = Instant::now() + LEASE_WITH_MARGIN;
-    shared.leases.granted.holders.lock().insert(holder, ends);
+    shared.leases.granted.record(holder, ends);
     barrier::confirm_leadership(shared, None).await
 }
 
@@ -63,7 +103,7 @@ pub async fn wait_for_holders(shared: &Shared, index: u64) -> bool {
         return false;
     };
     let others = shared.leases.granted.unexpired().into_iter();
-    let others = others.filter(|(holder, _)| *holder != shared.id);
+    let others = others.filter(|(holder, _)| holder.node != shared.id);
     let wait = |(holder, ends)| async move {
         if timeout_at(ends, until_applied_at(shared, holder, index)).await.is_err() {
             Tally::one(&shared.leases.granted.expiries);
@@ -82,15 +122,27 @@ pub async fn has_applied(shared: &Shared, index: u64) -> bool {
     barrier::applied(shared, index, deadline).await.is_ok()
 }
 
-async fn until_applied_at(shared: &Shared, holder: u64, index: u64) {
-    let (request, mut tail) = (Request::AwaitApplied { index }, []);
-    loop {
-        let answer = shared.peers.call(holder, &request, &mut tail, LEASE_WITH_MARGIN).await;
-        if let Ok((Response::Done, _)) = answer {
-            return;
-        }
+async fn until_applied_at(shared: &Shared, holder: Holder, index: u64) {
+    while !matches!(
+        ask(shared, holder, &Request::AwaitApplied { index }).await,
+        Some(Response::Done)
+    ) {
         sleep(Duration::from_millis(limits::REROUTE_MS)).await;
     }
+}
+
+async fn ask(shared: &Shared, holder: Holder, request: &Request) -> Option<Response> {
+    let peers = &shared.peers;
+    // The seat of such a replica can pass to a clone while the lease lasts, and the clone must not answer for it.
+    let answer = if holder.was_outbound_only || peers.is_outbound_only(holder.node) {
+        let link = peers
+            .path(holder.node)?
+            .link_to_owner_of(shared.id, holder.connection)?;
+        exchange(&*link, request, &mut []).await
+    } else {
+        peers.call(holder.node, request, &mut [], LEASE_WITH_MARGIN).await
+    };
+    answer.ok().map(|(response, _)| response)
 }
 
 /// Starts the delay of a new leader, so that it is usually over before the first revocation.

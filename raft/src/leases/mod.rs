@@ -69,7 +69,7 @@ pub fn status(shared: &Shared) -> LeaseStatus {
     LeaseStatus {
         is_on: shared.machine.leases.is_on(),
         is_held: held.is_valid(shared.fence.wall_ms()),
-        holders: granted.unexpired().len(),
+        holders: granted.count(),
         hits: read(&held.hits),
         misses: read(&held.misses),
         pauses: read(&held.pauses),

@@ -1,6 +1,6 @@
 //! Puts the status together from the parts of a running node.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 
 use openraft::ServerState;
@@ -10,6 +10,7 @@ use crate::fence::ClockStatus;
 use crate::ports::Pace;
 use crate::shared::Shared;
 use crate::transport::path::Heard;
+use crate::transport::probe::ProbeResult;
 use crate::types::stored_log_id;
 use crate::{NodeInfo, absence, health, progress};
 
@@ -58,6 +59,7 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         peers_rtt_us: round_trips(shared),
         health: health::collect(shared, &links),
         links,
+        tunnels: tunnels(shared, &reachable),
         cloned: shared.callers.recently_cloned(),
         in_conflict: in_conflict(shared),
         down_since_ms: absence::down_since_ms(shared),
@@ -108,6 +110,14 @@ pub fn role_of(state: ServerState) -> Role {
         ServerState::Leader => Role::Leader,
         ServerState::Shutdown => Role::Shutdown,
     }
+}
+
+fn tunnels(shared: &Shared, reachable: &BTreeMap<u64, ProbeResult>) -> BTreeSet<[u64; 2]> {
+    let mut tunnels = BTreeSet::from_iter(shared.peers.tunnelled().into_iter().map(|to| [shared.id, to]));
+    for (from, probe) in reachable {
+        tunnels.extend(probe.tunnels.iter().flat_map(|it| &it.to).map(|to| [*from, *to]));
+    }
+    tunnels
 }
 
 fn in_conflict(shared: &Shared) -> Vec<u64> {

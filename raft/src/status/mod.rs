@@ -76,6 +76,8 @@ pub struct RaftStatus {
     pub peers_rtt_us: BTreeMap<u64, u64>,
     /// The links between the members that this node reaches, as each of them reports its own.
     pub links: Vec<LinkStatus>,
+    /// Those of them that run over TCP, as `from` and `to`.
+    pub tunnels: BTreeSet<[u64; 2]>,
     /// Members of which a clone has called this node within the last hour.
     pub cloned: Vec<u64>,
     /// Members whose history conflicts with the leader's, including this node.

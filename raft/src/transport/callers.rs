@@ -9,6 +9,8 @@
 //! beyond a partition. It gets the seat only if the original could not form a quorum with the voters that are silent
 //! here.
 //!
+//! A replica without an address is the process that has its [seat](super::outbound_only).
+//!
 //! Caveat: releases before 0.4 name no connection, so their clones are noticed only by that second rule.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,7 +24,6 @@ use crate::limits;
 use crate::ports::Caller;
 use crate::shared::Shared;
 use crate::standing::is_quorum;
-use crate::status::{LinkState, LinkStatus};
 
 /// What is known about the nodes that probe this one.
 #[derive(Default)]
@@ -67,10 +68,11 @@ enum Claim {
 
 fn claim(shared: &Shared, caller: Caller) -> Claim {
     let read = |heard: &Heard| {
-        let details = heard.latest()?.details.as_ref();
+        let probe = heard.latest()?;
+        let details = probe.details.as_ref();
         let named = details.map(|details| details.connections.get(&shared.id).copied());
         Some(match named {
-            Some(Some(connection)) if connection == caller.connection => Claim::Own,
+            _ if probe.names(shared.id, caller.connection) => Claim::Own,
             _ if heard.reachable().is_none() => Claim::Silent,
             Some(Some(_)) => Claim::Disowned,
             Some(None) => Claim::Pending,
@@ -107,9 +109,8 @@ pub fn check_seat(shared: &Shared, caller: Caller) -> Result<(), &'static str> {
 /// If so, a probe through that member will tell in a moment whose connection this is. A member that joined while this
 /// node was down is never probed, and has to be believed: it may be the leader that brings the news.
 fn is_reached_by_another(shared: &Shared, member: u64) -> bool {
-    let is_working = |link: &LinkStatus| link.to == member && matches!(link.state, LinkState::Working { .. });
     let answering = shared.peers.closely_answering();
-    shared.peers.path(member).is_some() && answering.values().any(|probe| probe.links().iter().any(is_working))
+    shared.peers.path(member).is_some() && answering.values().any(|probe| probe.reaches(member))
 }
 
 /// Whether another process in this member's seat could have a quorum without this node knowing.
@@ -136,7 +137,7 @@ pub fn is_clone(shared: &Shared, caller: Caller) -> bool {
     path.iter().for_each(|path| path.heard().note_call(caller.connection));
     // An address that this node was only told may be that of the clone.
     let is_in_log = || (shared.nodes().get(&caller.node)).is_some_and(|info| shared.peers.calls_at(caller.node, info));
-    let is_disowned = claim(shared, caller) == Claim::Disowned && is_in_log();
+    let is_disowned = is_another_process(shared, caller) && is_in_log();
     let reach = path.map(|path| path.heard().reach()).unwrap_or_default();
     let (now, mut state) = (Instant::now(), shared.callers.0.lock());
     state.probed.insert(caller.node, now);
@@ -161,6 +162,17 @@ pub fn is_clone(shared: &Shared, caller: Caller) -> bool {
         );
     }
     true
+}
+
+/// Whether the member's own process answers, and does not name this connection.
+fn is_another_process(shared: &Shared, caller: Caller) -> bool {
+    let claim = claim(shared, caller);
+    if !shared.peers.is_outbound_only(caller.node) {
+        return claim == Claim::Disowned;
+    }
+    // Members may have given the seat to different processes. If each stopped the other one, none would be left. The
+    // original may reach the leader only through a relay, and then names no connection.
+    shared.leads() && matches!(claim, Claim::Disowned | Claim::Pending)
 }
 
 /// The last words of a clone that the member with this name has found out.

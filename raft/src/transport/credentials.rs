@@ -143,7 +143,7 @@ impl Credentials {
 
     /// Every node is a server too, so one check serves both sides. Which node it is, the caller of TLS finds out with
     /// [`quic::shown_id`]; a certificate for HTTPS names none.
-    fn verify(&self, shown: &CertificateDer<'_>) -> Result<(), Error> {
+    pub fn verify(&self, shown: &CertificateDer<'_>) -> Result<(), Error> {
         let current = self.current.borrow().clone();
         let parsed = ParsedCertificate::try_from(shown)?;
         verify_server_cert_signed_by_trust_anchor(&parsed, &current.roots, &[], beginning(shown), self.algorithms.all)?;

@@ -3,7 +3,10 @@
 //! Probes go out at a fixed interval, whether the earlier ones were answered or not. So they measure a round trip of
 //! any length, and a longer round trip makes no gap between the answers. A connection on which they keep failing is
 //! replaced, and so is one whose [pace](super::pace) has changed.
+//!
+//! Beside a tunnel, UDP is tried from time to time. The link returns to it without a gap once it has worked for a while.
 
+use std::future::pending;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -14,14 +17,18 @@ use quorate_pacing::Backoff;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
 use super::callers;
+use super::fallback::Fallback;
 use super::path::Path;
 use super::peers::exchange;
 use super::probe::ProbeResult;
 use super::wire::{Request, Response};
-use crate::ports::{Link, Network, Pace};
+use crate::ports::{Link, Network, Pace, Route};
 use crate::{absence, limits, previous_cluster};
 
 const RECONNECT: Duration = Duration::from_millis(limits::RECONNECT_MS);
+
+/// Makes a probe fill a packet.
+const PADDING: &[u8] = &[0; 2 * limits::LARGE_REQUEST_BYTES];
 
 pub struct Dialer {
     pub network: Arc<dyn Network>,
@@ -39,15 +46,16 @@ impl Dialer {
         let mut was_refused = false;
         let mut problem = String::new();
         let mut pause = RECONNECT;
+        let mut fallback = Fallback::default();
         loop {
             let pace = self.path.heard().pace();
-            match self.network.connect(self.peer, &self.address, pace).await {
+            match self.connect(pace, &fallback).await {
                 Ok(link) => {
                     pause = RECONNECT;
                     tracing::debug!(peer = self.peer, "connected");
                     problem.clear();
-                    self.path.note_connection(Some(link.id()));
-                    let reason = self.probe_until_closed(&link, pace).await;
+                    self.path.note_connection(Some(&*link));
+                    let reason = self.keep(link, pace, &mut fallback).await;
                     self.path.note_connection(None);
                     tracing::debug!(peer = self.peer, %reason, "disconnected");
                     // Believed only here, where the peer has shown its certificate.
@@ -68,6 +76,7 @@ impl Dialer {
                 }
                 Err(error) => {
                     self.path.heard().note_failure();
+                    fallback.note_failure();
                     // Logged once per problem: a dead peer must not fill the log.
                     if error != problem {
                         tracing::info!(peer = self.peer, address = %self.address, %error, "cannot connect");
@@ -77,6 +86,71 @@ impl Dialer {
             }
             self.wait(pause).await;
             pause = Backoff::new(RECONNECT, pace.longest_reconnect_pause()).after(pause);
+        }
+    }
+
+    async fn connect(&self, pace: Pace, fallback: &Fallback) -> Result<Arc<dyn Link>, String> {
+        let route = match self.address.is_empty() {
+            true => Route::Back(
+                self.path
+                    .heard()
+                    .seat()
+                    .ok_or("it only dials out, and has not called")?,
+            ),
+            false => fallback.route(),
+        };
+        let link = self.network.connect(self.peer, &self.address, pace, route).await;
+        link.inspect_err(|_| self.path.heard().note_silence(route))
+    }
+
+    /// Uses a connection, and its successor over UDP if it is a tunnel. Returns why the last of them has ended.
+    async fn keep(&self, link: Arc<dyn Link>, pace: Pace, fallback: &mut Fallback) -> String {
+        if link.route() != Route::Tcp {
+            return self.probe_until_closed(&link, pace, fallback).await;
+        }
+        if self.network.has_udp() && !fallback.was_tunnel {
+            tracing::info!(peer = self.peer, "UDP does not get through; using TCP");
+        }
+        let steady_time = fallback.steady_time();
+        let udp = tokio::select! {
+            biased;
+            reason = self.probe_until_closed(&link, pace, fallback) => return reason,
+            udp = self.wait_for_udp(pace, steady_time) => udp,
+        };
+        tracing::info!(peer = self.peer, "UDP works again; leaving TCP");
+        fallback.note_return();
+        self.path.switch_to(&udp);
+        let closing = async move {
+            close_when_unused(&link, Duration::from_millis(limits::MAX_PATIENCE_MS)).await;
+            drop(link);
+            self.path.heard().spare_connection = None;
+            pending().await
+        };
+        tokio::select! {
+            biased;
+            reason = self.probe_until_closed(&udp, pace, fallback) => reason,
+            never = closing => never,
+        }
+    }
+
+    /// Returns a connection over UDP on which every probe has been answered for this time.
+    async fn wait_for_udp(&self, pace: Pace, steady_time: Duration) -> Arc<dyn Link> {
+        if !self.network.has_udp() {
+            return pending().await;
+        }
+        let mut pause = Duration::ZERO;
+        loop {
+            pause = Backoff::new(limits::UDP_RETRY, limits::UDP_RETRY_MAX).after(pause);
+            sleep(pause).await;
+            let Ok(link) = self.network.connect(self.peer, &self.address, pace, Route::Udp).await else {
+                continue;
+            };
+            self.path.heard().spare_connection = Some(link.id());
+            if is_steady(&*link, pace, steady_time).await {
+                return link;
+            }
+            link.close();
+            self.path.heard().spare_connection = None;
         }
     }
 
@@ -92,31 +166,34 @@ impl Dialer {
         }
     }
 
-    async fn probe_until_closed(&self, link: &Arc<dyn Link>, pace: Pace) -> String {
+    async fn probe_until_closed(&self, link: &Arc<dyn Link>, pace: Pace, fallback: &mut Fallback) -> String {
         let mut ticks = interval(Duration::from_millis(limits::PROBE_MS));
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut probes = FuturesUnordered::new();
         let mut last: Option<Instant> = None;
-        let mut answered = Instant::now();
-        loop {
+        let begun = Instant::now();
+        let mut answered = begun;
+        let route = link.route();
+        let ended = loop {
             tokio::select! {
                 biased;
-                reason = link.closed() => return reason,
+                reason = link.closed() => break Some(reason),
                 Some(probe) = probes.next() => match probe {
                     Probe::Answered => answered = Instant::now(),
                     // By when it was sent, so that a pause of this process does not count as failures.
                     Probe::Failed { asked } if asked >= answered + pace.failing_timeout() => {
                         tracing::warn!(peer = self.peer, "replacing a connection on which probes get no answer");
                         link.close();
-                        return "its probes failed".to_owned();
+                        break Some("its probes failed".to_owned());
                     }
                     Probe::Failed { .. } => self.path.heard().note_lost_probe(),
                 },
                 tick = ticks.tick() => {
                     // The interval changes with the membership, so it is read at each tick.
                     let mut heard = self.path.heard();
-                    if heard.pace() != pace {
-                        break;
+                    let has_lost_seat = matches!(route, Route::Back(_)) && heard.seat().is_none();
+                    if heard.pace() != pace || has_lost_seat {
+                        break None;
                     }
                     if heard.take_hurry() || last.is_none_or(|last| tick >= last + heard.probe_pause()) {
                         last = Some(tick);
@@ -124,31 +201,27 @@ impl Dialer {
                     }
                 }
             }
-        }
+        };
         drop(probes);
-        self.close_when_unused(link).await;
-        "its pace has changed".to_owned()
-    }
-
-    /// Closing at once would leave the outcome of forwarded commands unknown. New requests wait for the next link.
-    async fn close_when_unused(&self, link: &Arc<dyn Link>) {
-        self.path.note_connection(None);
-        let until = Instant::now() + Duration::from_millis(limits::PACE_CHANGE_MS);
-        // Each request holds a reference.
-        while Arc::strong_count(link) > 1 && Instant::now() < until {
-            sleep(Duration::from_millis(limits::ROUTE_CHECK_MS)).await;
+        let fell_silent = answered.elapsed() >= pace.idle_timeout() * 3 / 4;
+        fallback.note_end(route, answered - begun, fell_silent);
+        if fell_silent {
+            self.path.heard().note_silence(route);
         }
-        link.close();
+        if let Some(reason) = ended {
+            return reason;
+        }
+        // New requests wait for the next link.
+        self.path.note_connection(None);
+        close_when_unused(link, Duration::from_millis(limits::PACE_CHANGE_MS)).await;
+        "its role has changed".to_owned()
     }
 
     async fn probe(&self, link: &Arc<dyn Link>) -> Probe {
         let asked = Instant::now();
         let patience = Duration::from_millis(limits::PROBE_TIMEOUT_MS);
         // Small probes get through a line that drops large packets, and would hide that it is useless.
-        let mut padding = Vec::from_iter(
-            link.is_doubtful()
-                .then(|| Bytes::from_static(&[0; 2 * limits::LARGE_REQUEST_BYTES])),
-        );
+        let mut padding = Vec::from_iter(link.is_doubtful().then(|| Bytes::from_static(PADDING)));
         match timeout(patience, exchange(&**link, &Request::Probe, &mut padding)).await {
             Ok(Ok((Response::Probe(answer), introduction))) => {
                 self.path
@@ -161,6 +234,32 @@ impl Dialer {
     }
 }
 
+/// Closing at once would leave the outcome of forwarded commands unknown.
+async fn close_when_unused(link: &Arc<dyn Link>, patience: Duration) {
+    let until = Instant::now() + patience;
+    // Each request holds a reference.
+    while Arc::strong_count(link) > 1 && Instant::now() < until {
+        sleep(Duration::from_millis(limits::ROUTE_CHECK_MS)).await;
+    }
+    link.close();
+}
+
+/// Whether large probes are answered on a connection for this time.
+async fn is_steady(link: &dyn Link, pace: Pace, time: Duration) -> bool {
+    let (until, patience) = (Instant::now() + time, Duration::from_millis(limits::PROBE_TIMEOUT_MS));
+    loop {
+        let mut padding = [Bytes::from_static(PADDING)];
+        let answer = timeout(patience, exchange(link, &Request::Probe, &mut padding)).await;
+        if !matches!(answer, Ok(Ok((Response::Probe(_), _)))) {
+            return false;
+        }
+        if Instant::now() >= until {
+            return true;
+        }
+        sleep(pace.probe_interval().max(limits::UDP_TRIAL_PROBE)).await;
+    }
+}
+
 enum Probe {
     Answered,
     Failed { asked: Instant },
@@ -168,9 +267,6 @@ enum Probe {
 
 #[cfg(test)]
 mod tests {
-    use std::future::pending;
-    use std::net::SocketAddr;
-
     use quorate_storage::SnapshotFile;
     use tokio::sync::mpsc;
 
@@ -208,13 +304,9 @@ mod tests {
 
     #[async_trait::async_trait]
     impl Network for Stuck {
-        async fn connect(&self, _: u64, _: &str, _: Pace) -> Result<Arc<dyn Link>, String> {
+        async fn connect(&self, _: u64, _: &str, _: Pace, _: Route) -> Result<Arc<dyn Link>, String> {
             self.0.send("connected").unwrap();
             Ok(Arc::new(Self(self.0.clone())))
-        }
-
-        fn local_addr(&self) -> SocketAddr {
-            ([127, 0, 0, 1], 7443).into()
         }
 
         async fn close(&self) {}

@@ -1,18 +1,20 @@
 //! Connections whose other side has not shown yet who it is.
 //!
-//! Anyone who reaches the port can begin a handshake, or connect as if to join, and then say nothing. Whoever belongs
-//! here needs a few round trips and is gone again. So when the lobby is full, whoever has been in it the longest has to
+//! Anyone who reaches the port can start a handshake, or connect as if to join, and then say nothing. A node needs a few
+//! round trips and is gone again. So when the lobby is full, the oldest connection of the source with the most has to
 //! leave.
 
-use std::collections::VecDeque;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::net::{IpAddr, Ipv6Addr};
 
 use tokio::task::AbortHandle;
 
 use crate::limits;
 
-/// The tasks that find out who has connected, the oldest first.
+/// The tasks that find out who has connected, with their sources, the oldest first.
 #[derive(Default)]
-pub struct PendingHandshakes(VecDeque<AbortHandle>);
+pub struct PendingHandshakes(Vec<(IpAddr, AbortHandle)>);
 
 impl PendingHandshakes {
     /// Whether there are so many that others first have to show that they receive what is sent to their address.
@@ -20,17 +22,37 @@ impl PendingHandshakes {
         self.count() >= limits::VALIDATE_FROM
     }
 
-    /// Adds the task of another connection. Returns whether the oldest one had to be ended for it.
-    pub fn enter(&mut self, task: AbortHandle) -> bool {
+    /// Adds the task of another connection. Returns whether an older one had to be ended for it.
+    pub fn enter(&mut self, from: IpAddr, task: AbortHandle) -> bool {
         let is_full = self.count() >= limits::MAX_UNIDENTIFIED;
-        self.0.push_back(task);
-        let oldest = if is_full { self.0.pop_front() } else { None };
-        oldest.inspect(AbortHandle::abort).is_some()
+        self.0.push((source(from), task));
+        if is_full {
+            self.end_one();
+        }
+        is_full
+    }
+
+    fn end_one(&mut self) {
+        let mut counts = BTreeMap::<IpAddr, usize>::new();
+        for (source, _) in &self.0 {
+            *counts.entry(*source).or_default() += 1;
+        }
+        if let Some(at) = (0..self.0.len()).min_by_key(|at| Reverse(counts[&self.0[*at].0])) {
+            self.0.remove(at).1.abort();
+        }
     }
 
     fn count(&mut self) -> usize {
-        self.0.retain(|task| !task.is_finished());
+        self.0.retain(|(_, task)| !task.is_finished());
         self.0.len()
+    }
+}
+
+/// One machine can use all addresses of an IPv6 network.
+fn source(address: IpAddr) -> IpAddr {
+    match address.to_canonical() {
+        IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
+        ipv4 => ipv4,
     }
 }
 
@@ -38,17 +60,20 @@ impl PendingHandshakes {
 mod tests {
     use super::*;
 
+    fn host(number: usize) -> IpAddr {
+        Ipv6Addr::from_bits(1 << 64 | number as u128).into()
+    }
+
     #[tokio::test]
-    async fn the_oldest_makes_room() {
+    async fn the_oldest_of_the_busiest_source_makes_room() {
         let mut lobby = PendingHandshakes::default();
-        let mut tasks: VecDeque<_> = (0..=limits::MAX_UNIDENTIFIED)
-            .map(|_| tokio::spawn(std::future::pending::<()>()))
-            .collect();
-        let closed = tasks.iter().filter(|task| lobby.enter(task.abort_handle())).count();
+        let mut tasks =
+            Vec::from_iter((0..=limits::MAX_UNIDENTIFIED).map(|_| tokio::spawn(std::future::pending::<()>())));
+        assert!(!lobby.enter([192, 0, 2, 1].into(), tasks[0].abort_handle()));
+        let closed = (1..tasks.len()).filter(|at| lobby.enter(host(*at), tasks[*at].abort_handle()));
+        assert_eq!(closed.count(), 1);
         assert!(lobby.is_crowded());
-        assert_eq!(closed, 1);
-        let oldest = tasks.pop_front().unwrap();
-        assert!(oldest.await.unwrap_err().is_cancelled());
+        assert!(tasks.remove(1).await.unwrap_err().is_cancelled());
         assert!(tasks.iter().all(|task| !task.is_finished()));
     }
 
@@ -57,7 +82,7 @@ mod tests {
         let mut lobby = PendingHandshakes::default();
         for _ in 0..=limits::MAX_UNIDENTIFIED {
             let task = tokio::spawn(async {});
-            assert!(!lobby.enter(task.abort_handle()));
+            assert!(!lobby.enter(host(1), task.abort_handle()));
             task.await.unwrap();
         }
         assert!(!lobby.is_crowded());

@@ -62,7 +62,7 @@ impl Meter {
     }
 
     pub fn datagram_bytes(&self) -> Option<u16> {
-        self.datagrams.map(|datagrams| datagrams.largest_bytes)
+        self.datagrams?.largest_bytes
     }
 
     fn median_of(&self, newest: usize) -> Duration {

@@ -61,6 +61,14 @@ impl Pace {
         })
     }
 
+    /// How long a handshake over UDP is alone before one over TCP starts.
+    pub(crate) fn udp_head_start(self) -> Duration {
+        Duration::from_millis(match self {
+            Pace::Full => limits::UDP_HEAD_START_MS,
+            Pace::Slow | Pace::Rare => limits::PACED_UDP_HEAD_START_MS,
+        })
+    }
+
     /// The longest pause between attempts to connect. At full pace, they cost less than a working connection.
     pub(crate) fn longest_reconnect_pause(self) -> Duration {
         match self {

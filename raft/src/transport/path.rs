@@ -11,7 +11,7 @@ use super::meter::Meter;
 use super::pace::Pace;
 use super::probe::ProbeResult;
 use crate::limits;
-use crate::ports::Link;
+use crate::ports::{Link, Route};
 use crate::progress::{self, Blocked};
 use crate::status::LinkState;
 use crate::timers::Timers;
@@ -37,6 +37,9 @@ impl Path {
             calling: None,
             is_hurried: false,
             connection: None,
+            route: None,
+            spare_connection: None,
+            seat: None,
             direct: None,
             relayed: None,
             meter: Meter::default(),
@@ -61,11 +64,32 @@ impl Path {
     }
 
     /// Records that a connection was opened, or has ended.
-    pub fn note_connection(&self, id: Option<u64>) {
+    pub fn note_connection(&self, link: Option<&dyn Link>) {
         let mut heard = self.heard();
-        (heard.connection, heard.has_lost_probe) = (id, false);
+        (heard.connection, heard.route) = (link.map(Link::id), link.map(Link::route));
+        (heard.spare_connection, heard.has_lost_probe) = (None, false);
         drop(heard);
         self.link.send_replace(None);
+    }
+
+    /// Sends all further requests on the spare connection, on which the peer has answered. The previous one becomes
+    /// the spare.
+    pub fn switch_to(&self, link: &Arc<dyn Link>) {
+        let mut heard = self.heard();
+        heard.spare_connection = heard.connection.replace(link.id());
+        (heard.route, heard.has_lost_probe) = (Some(link.route()), false);
+        heard.meter.count_from(link.datagrams());
+        drop(heard);
+        self.link.send_replace(Some(link.clone()));
+    }
+
+    /// The link, if the process at its end has named this connection to `member` as its own.
+    pub fn link_to_owner_of(&self, member: u64, connection: u64) -> Option<Arc<dyn Link>> {
+        let link = self.link()?;
+        let heard = self.heard();
+        // A link is set only after a probe on it, so the last probe is from the same process while the link lasts.
+        let is_owner = heard.connection == Some(link.id()) && heard.direct()?.names(member, connection);
+        is_owner.then_some(link)
     }
 
     /// Records a probe that came back on the peer's own link.
@@ -163,6 +187,12 @@ pub struct Heard {
     /// Whether the next probe or attempt to connect should not wait for its turn.
     is_hurried: bool,
     connection: Option<u64>,
+    /// That of `connection`.
+    pub route: Option<Route>,
+    /// A second connection while the link returns to UDP. The peer learns of it early, so no request is refused.
+    pub spare_connection: Option<u64>,
+    /// For a replica without an address: the connection in whose tunnel it is called back.
+    seat: Option<u64>,
     direct: Option<ProbeResult>,
     /// Only if it is newer than `direct`, or the link is poor.
     relayed: Option<Relayed>,
@@ -180,6 +210,30 @@ impl Heard {
     /// The id of the open connection to the peer.
     pub fn connection(&self) -> Option<u64> {
         self.connection
+    }
+
+    /// A voter's seat rests on its address, so it is never called through a tunnel that anyone could have dialled.
+    pub fn seat(&self) -> Option<u64> {
+        if self.weight == Weight::Voter {
+            return None;
+        }
+        self.seat
+    }
+
+    pub fn has_free_seat(&self) -> bool {
+        self.seat.is_none() && self.weight != Weight::Voter
+    }
+
+    /// Does nothing if another tunnel has got the seat meanwhile.
+    pub fn offer_seat(&mut self, connection: u64) {
+        if self.has_free_seat() {
+            (self.seat, self.is_hurried) = (Some(connection), true);
+        }
+    }
+
+    /// Frees the seat, if this route has led to it.
+    pub fn note_silence(&mut self, route: Route) {
+        self.seat.take_if(|seat| route == Route::Back(*seat));
     }
 
     /// The last probe on the peer's own link, however old.

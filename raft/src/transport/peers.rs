@@ -19,7 +19,7 @@ use super::path::{Heard, LedBy, OwnRole, Path, Weight};
 use super::probe::ProbeResult;
 use super::relay;
 use super::wire::{self, Request, Response};
-use crate::ports::{CallError, Link, Network, Pace};
+use crate::ports::{CallError, Link, Network, Pace, Route};
 use crate::status::LinkStatus;
 use crate::timers::Timers;
 use crate::{Config, NodeInfo, Rank, limits};
@@ -134,7 +134,28 @@ impl Peers {
     }
 
     fn address_of<'a>(&'a self, info: &'a NodeInfo) -> &'a String {
+        if info.is_outbound_only() {
+            return &info.cluster;
+        }
         self.addresses.get(&info.name).unwrap_or(&info.cluster)
+    }
+
+    /// See [`NodeInfo::is_outbound_only`].
+    pub fn is_outbound_only(&self, node: u64) -> bool {
+        self.peers.read().get(&node).is_some_and(|peer| peer.address.is_empty())
+    }
+
+    /// Where this node calls the voters.
+    pub fn addresses_of_voters(&self) -> BTreeSet<String> {
+        let peers = self.peers.read();
+        let voters = peers.values().filter(|peer| peer.path.heard().weight == Weight::Voter);
+        voters.map(|peer| peer.address.clone()).collect()
+    }
+
+    /// The peers that this node calls through a tunnel.
+    pub fn tunnelled(&self) -> Vec<u64> {
+        let tunnels = self.each(|heard| heard.route.filter(|route| *route != Route::Udp));
+        tunnels.into_keys().collect()
     }
 
     fn peer(&self, id: u64, info: &NodeInfo) -> Peer {
@@ -368,7 +389,8 @@ impl Peers {
     ) -> Result<Response, String> {
         let address = self.peers.read().get(&node).map(|peer| peer.address.clone());
         let address = address.ok_or("not a known node")?;
-        let link = self.network.connect(node, &address, self.pace(node)).await?;
+        let route = self.of(node, |heard| heard.route).unwrap_or(Route::Any);
+        let link = self.network.connect(node, &address, self.pace(node), route).await?;
         let answer = link.exchange_with_file(wire::encode_head(request), file, offset).await;
         link.close();
         let (response, _) = wire::decode(&answer?).map_err(|e| e.to_string())?;

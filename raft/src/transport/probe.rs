@@ -10,13 +10,14 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use super::path::Heard;
+use super::peers::Peers;
 use super::wire::{Response, if_told};
 use crate::barrier::{self, Confirmed};
 use crate::digest::StateDigest;
 use crate::health::Vitals;
 use crate::progress::{self, Blocked};
 use crate::shared::Shared;
-use crate::status::{LinkStatus, Standing};
+use crate::status::{LinkState, LinkStatus, Standing};
 use crate::{Rank, learned, rank};
 
 /// The answer to a probe, as it travels.
@@ -39,6 +40,28 @@ pub struct ProbeAnswer {
     progress: Option<Progress>,
     #[serde(deserialize_with = "if_told")]
     vitals: Option<Vitals>,
+    /// Left out by a node that uses only UDP. A field after this one would need it sent always.
+    #[serde(deserialize_with = "if_told", skip_serializing_if = "Option::is_none")]
+    tunnels: Option<Box<Tunnels>>,
+}
+
+/// What a node tells about its links over TCP.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Tunnels {
+    /// The members that it calls through a tunnel.
+    pub to: Vec<u64>,
+    /// Its second connection to each member whose link is returning to UDP.
+    spare_connections: BTreeMap<u64, u64>,
+}
+
+impl Tunnels {
+    fn of(peers: &Peers) -> Option<Self> {
+        let (to, spare_connections) = (peers.tunnelled(), peers.each(|heard| heard.spare_connection));
+        if to.is_empty() && spare_connections.is_empty() {
+            return None;
+        }
+        Some(Self { to, spare_connections })
+    }
 }
 
 /// What a node tells since release 0.4. One that tells it also understands the requests of that release.
@@ -88,6 +111,7 @@ pub fn answer(shared: &Shared, caller: u64) -> (Response, Vec<Bytes>) {
             is_paced: shared.peers.of(caller, |heard| Some(heard.is_paced)) == Some(true),
         }),
         vitals: Some(Vitals::of(shared)),
+        tunnels: Tunnels::of(&shared.peers).map(Box::new),
     };
     (Response::Probe(answer), vec![shared.introduction.clone()])
 }
@@ -114,6 +138,7 @@ pub struct ProbeResult {
     progress: Option<Progress>,
     /// None from a release before 0.6.
     pub vitals: Option<Vitals>,
+    pub tunnels: Option<Arc<Tunnels>>,
     /// Its wall clock at `asked`, in ms since 1970, accurate to half a round trip.
     wall_ms: u64,
 }
@@ -136,6 +161,7 @@ impl ProbeResult {
             details: answer.details.map(Arc::new),
             progress: answer.progress,
             vitals: answer.vitals,
+            tunnels: answer.tunnels.map(Arc::from),
             wall_ms: answer.wall_ms.saturating_sub(half_ms),
         }
     }
@@ -160,6 +186,19 @@ impl ProbeResult {
     /// Why the peer cannot commit, if it has said so.
     pub fn blocked(&self) -> Option<Blocked> {
         self.progress?.blocked
+    }
+
+    /// Whether the peer has named this connection to `member` as its own.
+    pub fn names(&self, member: u64, connection: u64) -> bool {
+        let used = self.details.as_ref().and_then(|it| it.connections.get(&member));
+        let spare = self.tunnels.as_ref().and_then(|it| it.spare_connections.get(&member));
+        used == Some(&connection) || spare == Some(&connection)
+    }
+
+    /// Whether the peer's own link to `member` works.
+    pub fn reaches(&self, member: u64) -> bool {
+        let is_working = |link: &LinkStatus| link.to == member && matches!(link.state, LinkState::Working { .. });
+        self.links().iter().any(is_working)
     }
 
     /// The peer's own links.

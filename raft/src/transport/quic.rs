@@ -2,41 +2,47 @@
 
 use std::collections::BTreeMap;
 use std::io::{Read, Seek, SeekFrom};
-use std::net::SocketAddr;
-use std::sync::Arc;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quinn::{ClientConfig, Connection, ConnectionError, Endpoint, SendStream};
+use quinn::{ClientConfig, Connection, Endpoint, SendStream};
 use quorate_storage::SnapshotFile;
 use rustls_pki_types::CertificateDer;
+use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use super::credentials::Credentials;
 use super::distrust::Distrust;
+use super::sockets::{self, Call, DialError, Dialled, Sockets};
 use super::tls;
+use super::tunnel::Tunnel;
+use crate::config::Connectivity;
 use crate::errors::StartError;
 use crate::node::Identity;
-use crate::ports::{CallError, Datagrams, Link, Network, Pace, Waiting};
+use crate::ports::{CallError, Caller, Datagrams, Link, Network, Pace, Route, Waiting};
 use crate::previous_cluster::PreviousCluster;
 use crate::{limits, pki};
 
-/// Why there is no connection if nothing at all came back.
-pub const NO_ANSWER: &str = "no answer";
-
-/// Connects from the node's only socket.
+/// Connects to other nodes.
 pub struct Quic {
-    pub endpoint: Endpoint,
-    local_addr: SocketAddr,
+    pub sockets: Sockets,
     client: ClientConfig,
     /// Only its ids are used.
     identity: Identity,
     pub credentials: Arc<Credentials>,
     /// Where each member was last looked for. It connects to others from one of these addresses.
     members: Mutex<BTreeMap<u64, Vec<SocketAddr>>>,
+    /// Where the last tunnel of each member has come from: perhaps a proxy, or a NAT device.
+    tunnel_sources: Mutex<BTreeMap<u64, IpAddr>>,
+    /// The tunnels that members have dialled, by the connection in each.
+    accepted: Mutex<BTreeMap<u64, Weak<Tunnel>>>,
+    /// On a replica that only dials out: gets the endpoint of each tunnel, to answer the calls that come through it.
+    dialled: Option<mpsc::UnboundedSender<Endpoint>>,
     distrust: Arc<Distrust>,
     pub streams: Streams,
 }
@@ -65,33 +71,168 @@ impl Quic {
     /// For a node that only asks.
     ///
     /// # Errors
-    /// When the identity is unusable, or the socket has no address.
-    pub fn new(endpoint: Endpoint, identity: Identity) -> Result<Self, StartError> {
-        Self::sharing(Credentials::new(&identity)?, endpoint, identity)
+    /// When the identity is unusable, or the cluster port is taken.
+    pub fn for_asking(connectivity: &Connectivity, identity: Identity) -> Result<Self, StartError> {
+        Self::new(
+            Credentials::new(&identity)?,
+            Sockets::for_asking(connectivity)?,
+            identity,
+        )
     }
 
-    /// For an endpoint that accepts connections with the same credentials.
+    /// For sockets that accept connections with the same credentials.
     ///
     /// # Errors
-    /// As for [`Quic::new`].
-    pub fn sharing(credentials: Arc<Credentials>, endpoint: Endpoint, identity: Identity) -> Result<Self, StartError> {
+    /// When the identity is unusable.
+    pub fn new(credentials: Arc<Credentials>, sockets: Sockets, identity: Identity) -> Result<Self, StartError> {
         Ok(Self {
-            local_addr: endpoint.local_addr()?,
-            endpoint,
+            sockets,
             client: tls::client_config(&credentials)?,
             credentials,
             identity,
             members: Mutex::default(),
+            tunnel_sources: Mutex::default(),
+            accepted: Mutex::default(),
+            dialled: None,
             distrust: Arc::default(),
             streams: Streams::default(),
         })
     }
 
-    /// Whether a member is known to be at this address.
+    /// Lets the other end of each tunnel that this node dials call back. Returns the endpoints of those tunnels.
+    pub fn accept_calls_back(&mut self) -> Result<mpsc::UnboundedReceiver<Endpoint>, StartError> {
+        let no_tcp = || StartError::Config("a node without a cluster port needs TCP".to_owned());
+        self.sockets.tcp.as_mut().ok_or_else(no_tcp)?.server = Some(tls::server_config(&self.credentials)?);
+        let (dialled, endpoints) = mpsc::unbounded_channel();
+        self.dialled = Some(dialled);
+        Ok(endpoints)
+    }
+
+    /// Whether a member is known to send datagrams from this address.
     pub fn has_member_at(&self, address: SocketAddr) -> bool {
         let address = canonical(address);
         self.members.lock().values().any(|member| member.contains(&address))
     }
+
+    /// Whether a member may dial a tunnel from this address.
+    pub fn has_member_on(&self, host: IpAddr) -> bool {
+        let host = host.to_canonical();
+        self.members.lock().values().flatten().any(|member| member.ip() == host)
+            || self.tunnel_sources.lock().values().any(|source| *source == host)
+    }
+
+    /// Records a tunnel in which a member has connected, for [`Route::Back`].
+    pub fn note_accepted(&self, caller: Caller, tunnel: &Arc<Tunnel>) {
+        let source = tunnel.peer.ip().to_canonical();
+        self.tunnel_sources.lock().insert(caller.node, source);
+        let mut accepted = self.accepted.lock();
+        accepted.retain(|_, tunnel| tunnel.strong_count() > 0);
+        accepted.insert(caller.connection, Arc::downgrade(tunnel));
+    }
+
+    /// The node of this cluster that accepts a tunnel at this address. Only a call to that node confirms it.
+    pub async fn node_at(&self, address: &str) -> Option<u64> {
+        let dialer = self.sockets.tcp.as_ref()?;
+        let tunnel = dialer.open(address, Pace::Slow.connect_timeout()).await.ok()?;
+        let shown = tunnel.unverified_certificate.as_ref()?;
+        self.credentials.verify(shown).ok()?;
+        pki::node_id_of(&self.identity.cluster_id, shown)
+    }
+
+    /// Like [`Network::connect`], and says whether anything has answered.
+    pub async fn call(&self, node: u64, address: &str, pace: Pace, route: Route) -> Result<Arc<dyn Link>, Unconnected> {
+        if self.credentials.would_call_in_vain() {
+            let why = "this node's certificate has expired; see `quorate certificate --help`";
+            return Err(Unconnected::Silent(why.to_owned()));
+        }
+        let Dialled { connection, tunnel } = match self.dial(node, address, pace, route).await {
+            Ok(dialled) => dialled,
+            Err(DialError::Unreachable(tried)) => return Err(Unconnected::Silent(tried)),
+            Err(DialError::Failed(error)) => {
+                self.distrust.note(&error);
+                return Err(Unconnected::Other(error.to_string()));
+            }
+        };
+        // TLS has checked that one of the certificate's names is this node's. We also check that it is the node name
+        // that the certificate stands for.
+        if shown_id(&connection, &self.identity.cluster_id) != Some(node) {
+            connection.close(1u32.into(), b"another node was expected");
+            return Err(Unconnected::Other("a different node answers at this address".into()));
+        }
+        if let (Some(dialled), Some(tunnel)) = (&self.dialled, &tunnel) {
+            let _ = dialled.send(tunnel.endpoint.clone());
+        }
+        let watch = self.distrust.watch(connection.clone());
+        let guarding = self.credentials.clone().guard(connection.clone());
+        let guard = tokio::spawn(async move {
+            guarding.await;
+            drop(watch);
+        });
+        Ok(Arc::new(QuicLink {
+            route: match (route, &tunnel) {
+                (Route::Back(_), _) => route,
+                (_, Some(_)) => Route::Tcp,
+                (_, None) => Route::Udp,
+            },
+            connection,
+            tunnel,
+            guard,
+            streams: self.streams.clone(),
+            is_doubtful: AtomicBool::new(false),
+        }))
+    }
+
+    async fn dial(&self, node: u64, address: &str, pace: Pace, route: Route) -> Result<Dialled, DialError> {
+        let name = tls::server_name(&self.identity, node);
+        let mut config = self.client.clone();
+        config.transport_config(Arc::new(tls::transport(pace)));
+        let call = Call {
+            config: &config,
+            address,
+            name: &name,
+            patience: pace.connect_timeout(),
+            pace,
+        };
+        let dialling = async {
+            match route {
+                Route::Any => self.sockets.dial(call).await,
+                Route::Udp => self.sockets.dial_udp(call).await,
+                Route::Tcp => self.sockets.dial_tcp_first(call).await,
+                Route::Back(connection) => {
+                    let tunnel = self.accepted.lock().get(&connection).and_then(Weak::upgrade);
+                    let tunnel = tunnel.ok_or_else(|| DialError::Unreachable("its tunnel has ended".to_owned()))?;
+                    sockets::through(tunnel, call).await
+                }
+            }
+        };
+        tokio::pin!(dialling);
+        // A proxy may know a name that the name server here does not, so the call must not wait for this lookup.
+        tokio::select! {
+            biased;
+            () = self.note_address(node, address) => dialling.await,
+            dialled = &mut dialling => dialled,
+        }
+    }
+
+    async fn note_address(&self, node: u64, address: &str) {
+        if self.sockets.udp.is_some()
+            && let Ok(addresses) = quorate_sockets::resolve_with_port(address).await
+        {
+            let known = addresses.into_iter().map(canonical).collect();
+            self.members.lock().insert(node, known);
+        }
+    }
+}
+
+/// Why there is no link.
+#[derive(Debug, thiserror::Error)]
+pub enum Unconnected {
+    /// No node has answered.
+    #[error("{0}")]
+    Silent(String),
+    /// A node has answered that is not the member, or that does not accept this one.
+    #[error("{0}")]
+    Other(String),
 }
 
 /// An IPv4 address is written as such, also on a socket for both versions.
@@ -101,39 +242,9 @@ fn canonical(address: SocketAddr) -> SocketAddr {
 
 #[async_trait::async_trait]
 impl Network for Quic {
-    async fn connect(&self, node: u64, address: &str, pace: Pace) -> Result<Arc<dyn Link>, String> {
-        let addresses = resolve(address).await?;
-        let known = addresses.iter().copied().map(canonical).collect();
-        self.members.lock().insert(node, known);
-        if self.credentials.would_call_in_vain() {
-            return Err("this node's certificate has expired; see `quorate certificate --help`".into());
-        }
-        let name = tls::server_name(&self.identity, node);
-        let mut client = self.client.clone();
-        client.transport_config(Arc::new(tls::transport(pace)));
-        let connected = dial(&self.endpoint, &client, &addresses, &name, pace.connect_timeout()).await;
-        if let Err(DialError::Failed(error)) = &connected {
-            self.distrust.note(error);
-        }
-        let connection = connected.map_err(|error| error.to_string())?;
-        // TLS has checked that one of the certificate's names is this node's. We also check that it is the node name
-        // that the certificate stands for.
-        if shown_id(&connection, &self.identity.cluster_id) != Some(node) {
-            connection.close(1u32.into(), b"another node was expected");
-            return Err("a different node answers at this address".into());
-        }
-        let watch = self.distrust.watch(connection.clone());
-        let guarding = self.credentials.clone().guard(connection.clone());
-        let guard = tokio::spawn(async move {
-            guarding.await;
-            drop(watch);
-        });
-        Ok(Arc::new(QuicLink {
-            connection,
-            guard,
-            streams: self.streams.clone(),
-            is_doubtful: AtomicBool::new(false),
-        }))
+    async fn connect(&self, node: u64, address: &str, pace: Pace, route: Route) -> Result<Arc<dyn Link>, String> {
+        let link = self.call(node, address, pace, route).await;
+        link.map_err(|error| error.to_string())
     }
 
     fn certify(&self, identity: &Identity) -> Result<(), StartError> {
@@ -152,14 +263,15 @@ impl Network for Quic {
         self.streams.0.load(Ordering::Relaxed)
     }
 
-    fn local_addr(&self) -> SocketAddr {
-        self.local_addr
+    fn has_udp(&self) -> bool {
+        self.sockets.udp.is_some()
     }
 
     async fn close(&self) {
-        self.endpoint.close(0u32.into(), b"stopping");
+        let Some(endpoint) = &self.sockets.udp else { return };
+        endpoint.close(0u32.into(), b"stopping");
         let patience = Duration::from_millis(limits::CLOSE_PATIENCE_MS);
-        let _ = timeout(patience, self.endpoint.wait_idle()).await;
+        let _ = timeout(patience, endpoint.wait_idle()).await;
     }
 }
 
@@ -188,6 +300,8 @@ pub fn connection_id(connection: &Connection) -> u64 {
 /// A connection and its guard.
 struct QuicLink {
     connection: Connection,
+    route: Route,
+    tunnel: Option<Arc<Tunnel>>,
     guard: JoinHandle<()>,
     streams: Streams,
     is_doubtful: AtomicBool,
@@ -254,10 +368,23 @@ impl Link for QuicLink {
         connection_id(&self.connection)
     }
 
+    fn route(&self) -> Route {
+        self.route
+    }
+
     fn datagrams(&self) -> Option<Datagrams> {
+        if let Some(tunnel) = &self.tunnel {
+            // TCP repeats what is lost, so QUIC sees no loss.
+            let segments = tunnel.segments()?;
+            return Some(Datagrams {
+                largest_bytes: None,
+                sent: segments.sent.into(),
+                lost: segments.retransmitted.into(),
+            });
+        }
         let path = self.connection.stats().path;
         Some(Datagrams {
-            largest_bytes: path.current_mtu,
+            largest_bytes: Some(path.current_mtu),
             sent: path.sent_packets,
             lost: path.lost_packets,
         })
@@ -296,54 +423,4 @@ fn read_chunk(file: &mut std::fs::File) -> std::io::Result<Bytes> {
     let mut chunk = Vec::with_capacity(limits::SNAPSHOT_CHUNK_BYTES);
     file.take(limits::SNAPSHOT_CHUNK_BYTES as u64).read_to_end(&mut chunk)?;
     Ok(Bytes::from(chunk))
-}
-
-/// The addresses of `host:port`.
-///
-/// # Errors
-/// A description, when the name has no address.
-pub async fn resolve(host_port: &str) -> Result<Vec<SocketAddr>, String> {
-    let found = quorate_sockets::resolve_with_port(host_port).await;
-    found.map_err(|error| format!("{host_port}: {error}"))
-}
-
-/// Why there is no connection to any address of a host.
-#[derive(Debug, thiserror::Error)]
-pub enum DialError {
-    #[error("{}", NO_ANSWER)]
-    NoAnswer,
-    #[error(transparent)]
-    NotSent(#[from] quinn::ConnectError),
-    #[error(transparent)]
-    Failed(ConnectionError),
-}
-
-/// Connects to the first of these addresses that completes the handshake, and gives each one `patience` for it.
-///
-/// # Errors
-/// That of the first address where more than silence happened, if there is one.
-pub async fn dial(
-    endpoint: &Endpoint,
-    config: &ClientConfig,
-    addresses: &[SocketAddr],
-    name: &str,
-    patience: Duration,
-) -> Result<Connection, DialError> {
-    let (local, mut addresses) = (endpoint.local_addr().ok(), addresses.to_vec());
-    let is_usable = |remote: &SocketAddr| local.is_none_or(|local| quorate_sockets::can_send(local, *remote));
-    if addresses.iter().any(is_usable) {
-        addresses.retain(is_usable);
-    }
-    let attempt = |address| async move {
-        match timeout(patience, endpoint.connect_with(config.clone(), address, name)?).await {
-            Err(_) | Ok(Err(ConnectionError::TimedOut)) => Err(DialError::NoAnswer),
-            Ok(connected) => connected.map_err(DialError::Failed),
-        }
-    };
-    let connected = quorate_sockets::race(&addresses, patience, attempt).await;
-    connected.map_err(|failures| {
-        let mut errors = failures.into_iter().map(|(_, error)| error);
-        let telling = errors.find(|error| !matches!(error, DialError::NoAnswer));
-        telling.unwrap_or(DialError::NoAnswer)
-    })
 }

@@ -71,16 +71,17 @@ fn detour(probe: &ProbeResult, target: u64) -> Option<(Duration, bool)> {
     }
 }
 
-async fn probe(peers: Arc<Peers>, target: u64, via: u64) -> Option<()> {
+/// Probes `target` through another member, and records the answer.
+pub async fn probe(peers: Arc<Peers>, target: u64, via: u64) -> Option<ProbeResult> {
     let (asked, patience) = (Instant::now(), Duration::from_millis(limits::PROBE_TIMEOUT_MS));
     let link = peers.path(via)?.link()?;
     let answer = timeout(patience, exchange(&*link, target, &Request::Probe, &mut [], patience)).await;
-    if let Ok(Ok((Response::Probe(answer), introduction))) = answer {
-        peers
-            .path(target)?
-            .note_relayed(via, ProbeResult::new(asked, answer, introduction));
-    }
-    Some(())
+    let Ok(Ok((Response::Probe(answer), introduction))) = answer else {
+        return None;
+    };
+    let probe = ProbeResult::new(asked, answer, introduction);
+    peers.path(target)?.note_relayed(via, probe.clone());
+    Some(probe)
 }
 
 /// Sends a request to `to` through the member at the other end of `link`.

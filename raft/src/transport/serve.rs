@@ -1,8 +1,6 @@
 //! Answers requests from other nodes.
 //!
-//! Protocol and certificate decide who may connect. A node must show a certificate of this cluster and must not have
-//! been removed. A joining node needs no certificate, and gets no further than [`crate::join::server`]. Removal is
-//! checked again at each request, so that it also ends connections that were open when it was committed.
+//! Removal is checked at each request, so that it also ends connections that were open when it was committed.
 
 use std::iter;
 use std::sync::Arc;
@@ -10,97 +8,25 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
-use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream};
+use quinn::{Connection, RecvStream, SendStream};
 use quorate_storage::{LogId, Vote};
 use tokio::time::{Instant, timeout};
 
-use super::handshakes::PendingHandshakes;
 use super::incoming::{Source, Transfer};
-use super::quic::{self, Quic, Streams};
+use super::quic::Streams;
 use super::wire::{self, BadFrame, Change, ChangeDeclined, Declined, Request, Response, SnapshotPart};
-use super::{append, callers, probe, receive, relay, snapshot, tls};
+use super::{append, callers, probe, receive, relay, snapshot};
 use crate::errors::ProposeError;
-use crate::ports::{Caller, Pace};
+use crate::leases::leader::Holder;
+use crate::ports::Caller;
 use crate::shared::Shared;
-use crate::status::Tally;
-use crate::{
-    absence, barrier, campaign, history, join, learned, leases, limits, membership, named_leader, previous_cluster,
-    replacement,
-};
+use crate::{absence, barrier, campaign, history, learned, leases, limits, membership, named_leader, replacement};
 
 type AnyError = Box<dyn std::error::Error + Send + Sync>;
 
-/// Accepts connections until the endpoint is closed.
-pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>) {
-    // Members have a lobby of their own, so that strangers cannot keep them out.
-    let (mut members, mut strangers) = (PendingHandshakes::default(), PendingHandshakes::default());
-    while let Some(incoming) = endpoint.accept().await {
-        let lobby = match network.has_member_at(incoming.remote_address()) {
-            true => &mut members,
-            false => &mut strangers,
-        };
-        if lobby.is_crowded() && !incoming.remote_address_validated() {
-            // The other side has to come back with a token from this answer. Until then, nothing is kept of it here.
-            let _ = incoming.retry();
-        } else if lobby.enter(tokio::spawn(identify(incoming, network.clone(), shared.clone())).abort_handle()) {
-            Tally::one(&shared.tally.refused_connections);
-        }
-        // However many strangers there are, heartbeats have their turn in between.
-        tokio::task::yield_now().await;
-    }
-}
-
-/// Finds out who has connected. Serving is up to another task, because this one may be ended at any time.
-async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
-    let from = incoming.remote_address();
-    let Ok(connecting) = incoming.accept() else { return };
-    let connection = match timeout(Pace::Slow.connect_timeout(), connecting).await {
-        Ok(Ok(connection)) => connection,
-        Ok(Err(error)) => {
-            Tally::one(&shared.tally.refused_connections);
-            if shared.tally.may_log_refusal() {
-                tracing::info!(%from, %error, "could not establish an incoming connection");
-            }
-            return;
-        }
-        Err(_) => return,
-    };
-    let shown = quic::shown_certificate(&connection);
-    if let Some((cluster, node)) = shown.and_then(|shown| network.credentials.former_node(&shown)) {
-        Tally::one(&shared.tally.refused_connections);
-        cluster.note_call(node, from);
-        return connection.close(1u32.into(), previous_cluster::RECOVERED.as_bytes());
-    }
-    if tls::protocol(&connection).is_some_and(|protocol| tls::JOIN_ALPNS.contains(&protocol.as_slice())) {
-        return join::server::hear(connection, network.endpoint.clone(), shared).await;
-    }
-    // No other node may have this node's id.
-    let peer = quic::shown_id(&connection, &shared.identity.cluster_id).filter(|id| *id != shared.id);
-    match peer.filter(|id| !absence::is_fenced(&shared, *id)) {
-        Some(peer) => {
-            tls::widen(&connection);
-            tokio::spawn(network.credentials.clone().guard(connection.clone()));
-            tokio::spawn(answer_all(connection, peer, network.streams.clone(), shared));
-        }
-        None => {
-            Tally::one(&shared.tally.refused_connections);
-            let why = match peer.is_some_and(|id| absence::has_left(&shared, id)) {
-                true => absence::REMOVED,
-                false => absence::STRANGER,
-            };
-            if shared.tally.may_log_refusal() {
-                tracing::warn!(%from, peer, "refused a node: {why}");
-            }
-            connection.close(1u32.into(), why.as_bytes());
-        }
-    }
-}
-
-async fn answer_all(connection: Connection, peer: u64, streams: Streams, shared: Arc<Shared>) {
-    let caller = Caller {
-        node: peer,
-        connection: quic::connection_id(&connection),
-    };
+/// Answers the requests of a member until its connection ends.
+pub async fn answer_all(connection: Connection, caller: Caller, streams: Streams, shared: Arc<Shared>) {
+    let peer = caller.node;
     let mut fenced_at = None;
     while let Ok((send, receive)) = connection.accept_bi().await {
         if absence::is_fenced(&shared, peer) {
@@ -190,7 +116,7 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
         Request::Vote { vote, last } => campaign::vote(shared, peer, vote, last).await,
         Request::PreVote { last } => Response::PreVote(campaign::would_vote(shared, peer, last)),
         Request::Barrier { asker } => Response::Barrier(barrier::answer(shared, caller, asker).await),
-        Request::Lease => Response::Barrier(leases::leader::grant(shared, peer).await),
+        Request::Lease => Response::Barrier(leases::leader::grant(shared, Holder::of(shared, caller)).await),
         Request::AwaitHolders { index } => match leases::leader::wait_for_holders(shared, index).await {
             true => Response::Done,
             false => Response::Failed("this node does not lead".into()),

@@ -1,7 +1,7 @@
 //! TLS and QUIC settings, in one place.
 //!
 //! The server accepts two kinds of clients on one port: nodes, which show a certificate, and joining nodes, which have
-//! none yet. So TLS requests a certificate without requiring one, and [`super::serve`] requires it for every protocol
+//! none yet. So TLS requests a certificate without requiring one, and [`super::accept`] requires it for every protocol
 //! except those for joining.
 
 use std::net::SocketAddr;
@@ -38,7 +38,7 @@ pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 
-/// Opens the node's socket, ready to accept connections.
+/// Opens the node's UDP socket, ready to accept connections.
 ///
 /// # Errors
 /// When the identity is unusable or the address cannot be bound.
@@ -60,7 +60,7 @@ pub fn endpoint(
     open(listen, config, Some(server_config(credentials)?))
 }
 
-/// Opens the node's socket for outgoing connections only.
+/// Opens the node's UDP socket for outgoing connections only.
 ///
 /// # Errors
 /// When the address cannot be bound.
@@ -84,7 +84,8 @@ fn derive(identity: &Identity, purpose: &str) -> ring::hmac::Tag {
     ring::hmac::sign(&secret, purpose.as_bytes())
 }
 
-fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartError> {
+/// Settings for the connections that this node accepts.
+pub fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartError> {
     let mut tls = rustls::ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(unusable)?

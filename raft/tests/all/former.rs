@@ -8,7 +8,7 @@ use quorate_raft::pki::{ClusterCa, Validity};
 use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::recovery::{Presence, call_roll};
 
-use crate::common::{CLUSTER, Node, cluster_of, eventually, identity_in};
+use crate::common::{CLUSTER, Node, cluster_of, connectivity, eventually, identity_in};
 
 const FORMER: [u8; 16] = [0xf0; 16];
 
@@ -27,7 +27,7 @@ fn recovered(node: &Node, ca: &ClusterCa) -> Arc<PreviousCluster> {
 
 async fn call(caller: &Identity, node: &Node) -> Presence {
     let members = BTreeMap::from([(1, node.info.clone())]);
-    let found = call_roll(caller, "127.0.0.1:0".parse().unwrap(), &members).await;
+    let found = call_roll(caller, &connectivity("127.0.0.1:0"), &members).await;
     found.unwrap().remove(&1).unwrap()
 }
 

@@ -2,7 +2,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::common::{Book, CLUSTER, Node, cluster, config, eventually, identity, soon};
+use crate::common::{Book, CLUSTER, Node, cluster, config, connectivity, eventually, identity, soon};
 use bytes::Bytes;
 use quorate_raft::pki::{ClusterCa, NodeKey};
 use quorate_raft::{ChangeError, JoinError, Joined, Joiner, NodeInfo, Token, join};
@@ -21,7 +21,8 @@ pub async fn join_at(member: &Node, token: &Token) -> Result<Joined, JoinError> 
         key: &NodeKey::generate().unwrap(),
         info: newcomer,
         introduction: b"test",
-        listen: None,
+        connectivity: &connectivity("127.0.0.1:0"),
+        checks_address: false,
         replica: false,
         now_ms: NOW_MS,
         check_secrets: &|_| Ok(()),

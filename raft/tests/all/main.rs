@@ -11,3 +11,4 @@ mod lines;
 mod measurements;
 mod replacement;
 mod strangers;
+mod tunnels;

@@ -1,7 +1,7 @@
 //! A damaged node is replaced by a successor, if the cluster is in order without it.
 use std::collections::BTreeMap;
 
-use crate::common::{Book, Node, cluster, config, eventually, leader_of, soon};
+use crate::common::{Book, Node, cluster, config, connectivity, eventually, leader_of, soon};
 use quorate_raft::pki::NodeKey;
 use quorate_raft::replacement::{ReplacementError, ask};
 use quorate_raft::{Identity, NodeInfo, Successor};
@@ -23,8 +23,8 @@ impl Damaged {
     }
 
     async fn ask(&self, peers: &BTreeMap<u64, NodeInfo>) -> Result<Successor, ReplacementError> {
-        let (anywhere, request) = ("127.0.0.1:0".parse().unwrap(), self.key.csr_der().unwrap());
-        ask(&self.identity, &request, &self.info, anywhere, peers).await
+        let (anywhere, request) = (connectivity("127.0.0.1:0"), self.key.csr_der().unwrap());
+        ask(&self.identity, &request, &self.info, &anywhere, peers).await
     }
 
     async fn ask_until_granted(&self, peers: &BTreeMap<u64, NodeInfo>) -> Successor {

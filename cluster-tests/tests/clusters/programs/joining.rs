@@ -68,14 +68,12 @@ fn wrong_addresses_are_named(node: &mut Node, member: &Node, join: &[&str]) -> R
     node.exits_with(1, join, &node.cluster.to_string())?;
     drop(taken);
     let silent = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0))?;
-    for (address, problem) in [(silent.local_addr()?, "no answer"), (member.cluster, "another node")] {
+    let port = silent.local_addr()?.port();
+    let tried = format!("UDP port {port}: no answer; TCP port {port}: ");
+    for (address, problem) in [(silent.local_addr()?, &tried[..]), (member.cluster, "another node")] {
         node.advertise = Some(address);
         node.write_config()?;
-        node.exits_with(
-            3,
-            join,
-            &format!("cannot reach this machine at {address} (UDP): {problem}"),
-        )?;
+        node.exits_with(3, join, &format!("cannot reach this machine at {address}: {problem}"))?;
     }
     node.advertise = None;
     node.write_config()
@@ -92,4 +90,20 @@ fn a_wrong_clock_is_named(node: &Node, join: &[&str]) -> Result<()> {
         process::words(&process::finish(command)?).must_have([words])?;
     }
     Ok(())
+}
+
+#[test]
+fn a_node_whose_tcp_port_is_taken_starts_and_warns() {
+    with_cluster(1, |cluster| {
+        let node = &mut cluster.nodes[0];
+        let warning = "other nodes cannot fall back to TCP";
+        let doctor = |node: &Node| anyhow::Ok(String::from_utf8(node.try_quorate(&["doctor", "--json"])?.stdout)?);
+        ensure!(!doctor(node)?.contains(warning));
+        node.stop()?;
+        let _taken = std::net::TcpListener::bind(node.cluster)?;
+        node.start_and_wait()?;
+        node.wait_for_log("cannot listen for other nodes on this TCP port")?;
+        ensure!(doctor(node)?.contains(warning));
+        Ok(())
+    });
 }

@@ -87,6 +87,9 @@ impl Admission for Admissions {
     ) -> Result<Admitted, AdmissionError> {
         let administrator = self.administrator()?;
         knows_level(&Release::from_bytes(introduction), administrator.state().level())?;
+        if node.is_outbound_only() {
+            may_only_dial_out(kind == NodeKind::Replica, administrator.state().level())?;
+        }
         let authority = self.authority()?;
         let key_digest = pki::key_digest_of(csr_der).map_err(unusable)?;
         let kind = match kind {
@@ -114,6 +117,9 @@ impl Admission for Admissions {
 
     async fn succeed(&self, damaged: u64, csr_der: &[u8], node: &NodeInfo) -> Result<Successor, AdmissionError> {
         let administrator = self.administrator()?;
+        if node.is_outbound_only() {
+            may_only_dial_out(self.is_replica(damaged), administrator.state().level())?;
+        }
         let authority = self.authority()?;
         let key_digest = pki::key_digest_of(csr_der).map_err(unusable)?;
         let id = administrator
@@ -139,6 +145,10 @@ impl Admission for Admissions {
 
     fn is_replica(&self, node_id: u64) -> bool {
         self.published.state().is_replica(NodeId(node_id))
+    }
+
+    fn may_be_outbound_only(&self, node_id: u64) -> bool {
+        may_only_dial_out(self.is_replica(node_id), self.published.state().level()).is_ok()
     }
 
     fn is_paced(&self, node_id: u64) -> bool {
@@ -167,6 +177,18 @@ fn knows_level(release: &Release, in_force: Level) -> Result<(), AdmissionError>
             release.version
         ))),
     }
+}
+
+fn may_only_dial_out(is_replica: bool, in_force: Level) -> Result<(), AdmissionError> {
+    let why = if !is_replica {
+        "only a replica can run without a cluster port; remove cluster.outbound_only"
+    } else if in_force < Level::SIXTH {
+        // Earlier releases accept no tunnels.
+        "a replica without a cluster port needs cluster level 6; upgrade all nodes, and run `quorate upgrade finalize`"
+    } else {
+        return Ok(());
+    };
+    Err(AdmissionError::Refused(why.to_owned()))
 }
 
 /// The admission has just been committed, so the time of the state is that of the cluster.

@@ -319,11 +319,13 @@ fn network_of(status: &RaftStatus) -> NetworkStatus {
             .and_modify(|known| *known = known.or_worse(state))
             .or_insert(state);
     }
+    let link = |(ends, state): ([NodeId; 2], LinkState)| {
+        let [NodeId(low), NodeId(high)] = ends;
+        let uses_tcp = status.tunnels.contains(&[low, high]) || status.tunnels.contains(&[high, low]);
+        NodeLink { ends, state, uses_tcp }
+    };
     NetworkStatus {
-        links: links
-            .into_iter()
-            .map(|(ends, state)| NodeLink { ends, state })
-            .collect(),
+        links: links.into_iter().map(link).collect(),
         cloned: status.cloned.iter().copied().map(NodeId).collect(),
         in_conflict: status.in_conflict.iter().copied().map(NodeId).collect(),
         blocked: status

@@ -118,12 +118,24 @@ pub struct LinkStatus {
     /// The other end.
     pub to: u64,
     pub condition: LinkCondition,
+    /// Absent if the link is broken, or if the responding node runs 0.5 or earlier.
+    pub protocol: Option<LinkProtocol>,
     /// The median round trip of the last seconds, in milliseconds. Absent if the link is broken.
     pub round_trip_ms: Option<f64>,
     /// The share of packets that were lost in about the last half minute. Absent if the link is broken.
     pub loss_percent: Option<f64>,
     /// The node through which the two ends of a broken link replicate.
     pub relay: Option<u64>,
+}
+
+/// What carries the traffic between two nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum LinkProtocol {
+    Udp,
+    /// In one direction or both, because UDP does not get through, or one of the nodes only dials out.
+    Tcp,
 }
 
 /// The condition of a link between two nodes.
@@ -187,7 +199,7 @@ pub struct NodeStatus {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub witness: bool,
     pub role: NodeRole,
-    /// Address for the other nodes (QUIC over UDP).
+    /// Address for the other nodes (UDP and TCP). Empty for a replica that only dials out.
     pub cluster: String,
     /// Address for RADIUS clients (UDP).
     pub radius: String,
@@ -203,6 +215,14 @@ pub struct NodeStatus {
     pub lag: Option<u64>,
     /// What has been measured about it. Absent if it does not answer, or if the responding node runs 0.5 or earlier.
     pub health: Option<NodeHealth>,
+}
+
+impl NodeStatus {
+    /// Whether it is a replica without a cluster port.
+    #[must_use]
+    pub fn is_outbound_only(&self) -> bool {
+        self.cluster.is_empty()
+    }
 }
 
 /// What slows a node down although it runs.

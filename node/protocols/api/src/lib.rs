@@ -124,8 +124,8 @@ pub use client_options::{
 };
 pub use clients::{Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 pub use cluster::{
-    AdmittedNode, AuditExtent, BlockedNode, ClusterStatus, LinkCondition, LinkStatus, NodeHealth, NodeRole, NodeStatus,
-    TimeAhead, UNCONFIRMED_HEADER,
+    AdmittedNode, AuditExtent, BlockedNode, ClusterStatus, LinkCondition, LinkProtocol, LinkStatus, NodeHealth,
+    NodeRole, NodeStatus, TimeAhead, UNCONFIRMED_HEADER,
 };
 pub use cluster_settings::{
     AcmeSettings, BackupDirectory, BackupSchedule, BackupStorage, CertificateSummary, ChangeBackupSchedule,

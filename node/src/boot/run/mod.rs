@@ -51,7 +51,8 @@ pub struct Ready {
     pub node_id: u64,
     pub radius: Vec<SocketAddr>,
     pub https: Vec<SocketAddr>,
-    pub cluster: SocketAddr,
+    /// None for a replica that only dials out.
+    pub cluster: Option<SocketAddr>,
 }
 
 /// Runs a node until `stop` completes, then stops it cleanly.
@@ -169,8 +170,11 @@ impl Node {
         let metrics = Metrics::new()?;
         let info = node_info(config)?;
         let join_address = info.cluster.clone();
-        let (listen, clock) = (config.cluster.listen, Arc::new(SystemClock));
-        let stack = Stack::start(config, data_dir, listen, info, &keys, metrics.observers(), clock)?;
+        if let Some(setting) = config.rival_for_cluster_port() {
+            tracing::warn!("{setting} has the cluster port, so other nodes cannot fall back to TCP there");
+        }
+        let (connectivity, clock) = (config.connectivity(), Arc::new(SystemClock));
+        let stack = Stack::start(config, data_dir, connectivity, info, &keys, metrics.observers(), clock)?;
         let (chores, staff) = (Chores::start()?, Chores::for_staff()?);
         let parts = UseCases::new(
             config,
@@ -249,7 +253,7 @@ impl Node {
             node_id: self.stack.raft.id(),
             radius: self.radius.addresses().to_vec(),
             https: self.http.addresses.clone(),
-            cluster: self.stack.raft.local_addr(),
+            cluster: self.stack.settings.now().file.connectivity().listen,
         }
     }
 

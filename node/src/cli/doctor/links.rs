@@ -33,12 +33,12 @@ pub fn check(status: &ClusterStatus) -> Vec<Finding> {
             LinkCondition::Broken if is_replica(link.from) || is_replica(link.to) => warning(
                 checks::LINK,
                 found,
-                "allow UDP traffic between the cluster ports of the replica and every voter (MTU 1280)",
+                "open the cluster port for UDP or TCP between the replica and every voter (MTU 1280)",
             ),
             LinkCondition::Broken => bad(
                 checks::LINK,
                 found,
-                "both nodes are running; allow UDP traffic between their cluster ports (MTU 1280)",
+                "both nodes are running; open the cluster port for UDP or TCP between them (MTU 1280)",
             ),
         }
     });

@@ -68,7 +68,7 @@ fn cluster(status: &ClusterStatus) -> Finding {
         );
     }
     if !status.quorum {
-        let remedy = "a majority of voters must be running and able to reach each other (cluster port, UDP); \
+        let remedy = "a majority of voters must be running and able to reach each other (cluster port, UDP or TCP); \
                       if their addresses have changed, list the new ones in cluster.peer_addresses; \
                       if they are permanently lost: quorate recover --help";
         return bad(checks::QUORUM, "no quorum", remedy);
@@ -154,10 +154,14 @@ fn audit_growth(status: &ClusterStatus) -> Option<Finding> {
 fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Finding {
     let NodeStatus { id, name, cluster, .. } = node;
     if let Some(down) = down_since(node, now_ms) {
-        let remedy = format!(
-            "start {name}, or allow UDP traffic to {cluster} (MTU 1280); if its address has changed, list the new one in \
-             cluster.peer_addresses; if it is permanently lost: quorate remove {id}"
-        );
+        let network = match node.is_outbound_only() {
+            true => "let it connect to the voters' cluster ports over TCP".to_owned(),
+            false => format!(
+                "allow UDP or TCP traffic to {cluster} (MTU 1280); if its address has changed, list the new one in \
+                 cluster.peer_addresses"
+            ),
+        };
+        let remedy = format!("start {name}, or {network}; if it is permanently lost: quorate remove {id}");
         return match node.role {
             NodeRole::Replica => warning(
                 checks::REPLICA,

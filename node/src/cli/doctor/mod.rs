@@ -108,6 +108,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     findings.extend(other_node::check(&config.api.socket));
     let is_running = !answer.is_err_and(|failure| failure.exit == Exit::Unavailable);
     findings.extend(network::ports(config, is_running));
+    findings.extend(network::tcp_ports(config, is_running).await);
     findings.extend(network::udp_buffers(config, buffer_bytes));
     findings.extend(network::peers(config, view.as_ref()).await);
     findings.extend(network::balancers(config, view.as_ref()));

@@ -19,15 +19,12 @@ use crate::{cli::limits, config::Config};
 
 /// A running node holds its ports; otherwise they must be free.
 pub fn ports(config: &Config, is_running: bool) -> Vec<Finding> {
+    let cluster = config.connectivity().listen;
     let listeners = [
         (checks::RADIUS_PORT, &config.radius.listen[..], "udp"),
         (checks::CONSOLE_PORT, &config.console.listen[..], "tcp"),
         (checks::HTTPS_PORT, &config.https.listen[..], "tcp"),
-        (
-            checks::CLUSTER_PORT,
-            std::slice::from_ref(&config.cluster.listen),
-            "udp",
-        ),
+        (checks::CLUSTER_PORT, cluster.as_slice(), "udp"),
     ];
     let mut findings = Vec::new();
     for (check, addresses, protocol) in listeners {
@@ -48,6 +45,44 @@ pub fn ports(config: &Config, is_running: bool) -> Vec<Finding> {
         }
     }
     findings
+}
+
+/// The TCP ports for other nodes. A node runs without them, but cannot be reached where UDP is blocked.
+pub async fn tcp_ports(config: &Config, is_running: bool) -> Vec<Finding> {
+    let check = checks::CLUSTER_PORT;
+    let mut findings = Vec::new();
+    if let Some(setting) = config.rival_for_cluster_port() {
+        findings.push(warning(
+            check,
+            format!("{setting} has it for TCP, so other nodes cannot fall back to TCP there"),
+            "change one of the ports, or set cluster.tcp = false",
+        ));
+    }
+    for address in config.connectivity().tcp_ports() {
+        let is_in_order = match is_running {
+            true => quorate_raft::accepts_tunnels(on_this_machine(*address)).await,
+            false => bind_tcp(*address).is_ok(),
+        };
+        if is_in_order {
+            findings.push(good(check, format!("{address}/tcp")));
+            continue;
+        }
+        let port = address.port();
+        findings.push(warning(
+            check,
+            format!("this node does not have {address}/tcp, so other nodes cannot fall back to TCP there"),
+            format!("find what uses it: ss -ltnp 'sport = :{port}'; then restart the node, or set cluster.tcp = false"),
+        ));
+    }
+    findings
+}
+
+/// Where a program on this machine reaches a listener. `[::]` includes IPv4.
+fn on_this_machine(listener: SocketAddr) -> SocketAddr {
+    if listener.ip().is_unspecified() {
+        return (Ipv4Addr::LOCALHOST, listener.port()).into();
+    }
+    listener
 }
 
 fn port(check: Check, address: &SocketAddr, tried: std::io::Result<()>) -> Finding {
@@ -95,6 +130,10 @@ pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
     }
     if let Some(View { status, .. }) = view {
         for node in status.nodes.iter().filter(|node| node.id != status.node) {
+            // A proxy resolves names and chooses routes by itself.
+            if node.is_outbound_only() || (config.cluster.outbound_only && config.cluster.proxy.is_some()) {
+                continue;
+            }
             let address = resolve(&node.cluster, listen, &mut names).await;
             paths.extend(address.and_then(|address| mtu(node, address.ip(), route_mtu(address)?)));
         }

@@ -31,8 +31,8 @@ const CHECK_LINE: &str =
 fn remedy(reason: &str) -> Option<&'static str> {
     match reason.parse().ok()? {
         Blocked::NotCalled => Some(
-            "allow UDP traffic from the voters to its cluster port (MTU 1280); behind NAT, forward that port, and \
-             advertise the outer address",
+            "allow UDP or TCP traffic from the voters to its cluster port (MTU 1280); behind NAT, set \
+             cluster.outbound_only on a replica, or forward that port and advertise the outer address",
         ),
         Blocked::NoAnswer | Blocked::Behind => Some(CHECK_LINE),
         Blocked::LeaderStalled => Some(

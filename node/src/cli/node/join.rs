@@ -21,8 +21,8 @@ use crate::{boot, cli::block_on};
 /// and the application key, and creates its data directory. When you start the node, it copies all data as a learner,
 /// and then automatically becomes a voter, unless it joins as a replica.
 ///
-/// Before the join token is used, the cluster checks that it reaches this machine at its advertised address. If the
-/// command fails, fix the cause and run it again with the same join token.
+/// Before the join token is used, the cluster checks that it reaches this machine at its advertised address, over
+/// UDP or TCP. If the command fails, fix the cause and run it again with the same join token.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples (`quorate join-token create` prints the complete command):

@@ -170,7 +170,11 @@ impl Findings {
         let others = Table::of(&self.others)
             .column("MEMBER", |it| &it.name)
             .column("ADDRESS", |it| &it.address)
-            .column("STATE", |it| if it.answers { "answers" } else { "no answer" });
+            .column("STATE", |it| match (it.answers, it.address.is_empty()) {
+                (true, _) => "answers",
+                (false, false) => "no answer",
+                (false, true) => "unknown: it has no open port",
+            });
         let (situation, mut options) = match &self.lost_entries {
             Some(lost) => ("This is a dry run", format!(" --stop-before {}", lost.first)),
             None => ("This node cannot reach a majority", String::new()),

@@ -116,7 +116,7 @@ fn announce(ready: Ready) {
         node = ready.node_id,
         radius = ?ready.radius,
         https = ?ready.https,
-        cluster = %ready.cluster,
+        cluster = ready.cluster.map(tracing::field::display),
         "ready to serve"
     );
     systemd::notify("READY=1\nSTATUS=Running");

@@ -10,8 +10,8 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_raft::pki::{ClusterCa, NodeKey, Validity};
 use quorate_raft::{
-    Admission, AdmissionError, Admitted, Config, Deps, Frozen, Identity, LogId, Machine, NodeInfo, PeerService,
-    ProposeError, Raft, RaftStatus, Role, Successor, Token, WallClock,
+    Admission, AdmissionError, Admitted, Config, Connectivity, Deps, Frozen, Identity, LeaseSetting, LogId, Machine,
+    NodeInfo, PeerService, ProposeError, Raft, RaftStatus, Role, Successor, Tcp, Token, WallClock,
 };
 use quorate_storage::{DurableLog, LogOptions, Reserve, SnapshotStore};
 use tempfile::TempDir;
@@ -19,6 +19,9 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 pub const CLUSTER: [u8; 16] = [7; 16];
+
+/// As the first command, it turns read leases on.
+pub const LEASES_ON: &str = "leases on";
 
 /// The commands that a machine has applied, in order; shared with the test.
 pub type Seen = Arc<Mutex<Vec<Bytes>>>;
@@ -77,6 +80,13 @@ impl Machine for Journal {
         (self.applied, self.membership.clone())
     }
 
+    fn read_leases(&self) -> LeaseSetting {
+        match self.seen.lock().first().is_some_and(|first| first == LEASES_ON) {
+            true => LeaseSetting::On,
+            false => LeaseSetting::Unused,
+        }
+    }
+
     fn freeze(&self) -> Box<dyn Frozen> {
         Box::new(FrozenJournal(self.seen.lock().clone()))
     }
@@ -114,6 +124,7 @@ pub struct Book {
     pub token_secret: [u8; 32],
     pub spent: Mutex<BTreeSet<u64>>,
     pub removed: Mutex<BTreeSet<u64>>,
+    pub replicas: Mutex<BTreeSet<u64>>,
     pub next_id: Mutex<u64>,
     /// Successors, and the nodes whose place they take.
     pub places: Mutex<BTreeMap<u64, u64>>,
@@ -126,6 +137,7 @@ impl Book {
             token_secret: [9; 32],
             spent: Mutex::default(),
             removed: Mutex::default(),
+            replicas: Mutex::default(),
             next_id: Mutex::new(100),
             places: Mutex::default(),
         })
@@ -214,6 +226,10 @@ impl Admission for Book {
         false
     }
 
+    fn is_replica(&self, node_id: u64) -> bool {
+        self.replicas.lock().contains(&node_id)
+    }
+
     fn is_removed(&self, node_id: u64) -> bool {
         self.removed.lock().contains(&node_id)
     }
@@ -251,9 +267,27 @@ pub fn config() -> Config {
     }
 }
 
-/// A free UDP port on loopback, for a node that must keep its address over a restart.
+/// A port on loopback that is free for UDP and TCP, for a node that must keep its address over a restart.
 pub fn free_address() -> SocketAddr {
-    std::net::UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
+    loop {
+        let address = std::net::TcpListener::bind("127.0.0.1:0")
+            .unwrap()
+            .local_addr()
+            .unwrap();
+        if std::net::UdpSocket::bind(address).is_ok() {
+            return address;
+        }
+    }
+}
+
+/// The defaults of a node at this address, or of one that only dials out if it is empty.
+pub fn connectivity(address: &str) -> Connectivity {
+    let listen = address.parse().ok();
+    let tcp = Tcp {
+        listen: Vec::from_iter(listen),
+        ..Tcp::default()
+    };
+    Connectivity { listen, tcp: Some(tcp) }
 }
 
 impl Node {
@@ -306,8 +340,14 @@ impl Node {
             introduction: Bytes::from_static(b"test"),
             service: Some(Arc::new(Echo)),
         };
-        let listen = info.cluster.parse().unwrap();
-        let raft = Raft::start(config.clone(), listen, identity.clone(), info.clone(), deps).unwrap();
+        let raft = Raft::start(
+            config.clone(),
+            connectivity(&info.cluster),
+            identity.clone(),
+            info.clone(),
+            deps,
+        )
+        .unwrap();
         Self {
             id: identity.node_id,
             raft,

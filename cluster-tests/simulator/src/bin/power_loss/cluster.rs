@@ -1,7 +1,6 @@
 //! Three nodes in this process, on real files and in real time; their network is a function call.
 
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -12,7 +11,7 @@ use anyhow::{Context, Result};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_app::HashQueue;
-use quorate_raft::ports::{CallError, Caller, Link, Log, Network, Waiting};
+use quorate_raft::ports::{CallError, Caller, Link, Log, Network, Pace, Route, Waiting};
 use quorate_raft::{Config, LogId, Raft};
 use quorate_simulator::clock::{NodeClock, NodeEntropy};
 use quorate_simulator::dice::Dice;
@@ -158,12 +157,7 @@ struct LocalLink {
 
 #[async_trait::async_trait]
 impl Network for LocalNetwork {
-    async fn connect(
-        &self,
-        node: u64,
-        _address: &str,
-        _pace: quorate_raft::ports::Pace,
-    ) -> Result<Arc<dyn Link>, String> {
+    async fn connect(&self, node: u64, _address: &str, _pace: Pace, _route: Route) -> Result<Arc<dyn Link>, String> {
         match self.registry.lock().contains_key(&node) {
             true => Ok(Arc::new(LocalLink {
                 from: self.id,
@@ -172,10 +166,6 @@ impl Network for LocalNetwork {
             })),
             false => Err("not started yet".to_owned()),
         }
-    }
-
-    fn local_addr(&self) -> SocketAddr {
-        SocketAddr::from(([127, 0, 0, 1], 1))
     }
 
     async fn close(&self) {}

@@ -46,6 +46,8 @@ messages! {
          with cluster.spare remains a spare.";
     replica_is_not_ready() = "is not ready to vote";
     repair_replica_first() = "make sure that it is running, unsealed, in service and up to date";
+    has_no_cluster_port() = "only dials out, and a voter must be reachable";
+    open_cluster_port_first() = "remove cluster.outbound_only from its configuration, open its cluster port, and restart it";
     is_a_witness() = "is a witness";
     only_full_node_can_be_replica() = "only a full node can be a replica";
     is_not_host_and_port() = "is not in the form HOST:PORT";

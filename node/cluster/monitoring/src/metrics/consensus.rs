@@ -121,8 +121,12 @@ fn links(scrape: &mut Scrape, status: &RaftStatus) {
     let loss = scrape.gauges("quorate_raft_peer_loss_ratio", help, &["peer"]);
     let help = "1 while this peer is running but answers only through a third node, else 0.";
     let broken = scrape.gauges("quorate_raft_peer_link_broken", help, &["peer"]);
+    let help = "1 while this node calls this peer over TCP instead of UDP, else 0.";
+    let tcp = scrape.gauges("quorate_raft_peer_link_tcp", help, &["peer"]);
     for link in status.links.iter().filter(|link| link.from == status.id) {
         let peer = &[link.to.to_string()];
+        let is_tunnel = status.tunnels.contains(&[link.from, link.to]);
+        tcp.with_label_values(peer).set(is_tunnel.into());
         broken
             .with_label_values(peer)
             .set(matches!(link.state, LinkState::Broken { .. }).into());

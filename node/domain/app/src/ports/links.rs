@@ -27,6 +27,8 @@ pub struct NodeLink {
     /// The lower ID first.
     pub ends: [NodeId; 2],
     pub state: LinkState,
+    /// Whether one end or both call the other over TCP instead of UDP.
+    pub uses_tcp: bool,
 }
 
 /// The condition of a link.

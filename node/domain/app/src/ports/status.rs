@@ -143,7 +143,7 @@ pub struct Member {
     /// Whether it has no application key, and answers no logins.
     pub witness: bool,
     pub kind: MemberKind,
-    /// `host:port` of its cluster port.
+    /// `host:port` of its cluster port; empty if it has none.
     pub cluster: String,
     /// `host:port` of its RADIUS port.
     pub radius: String,
@@ -157,6 +157,14 @@ pub struct Member {
     pub lag: Option<u64>,
     /// What it runs; none if it does not answer.
     pub release: Option<Release>,
+}
+
+impl Member {
+    /// Whether it is a replica without a cluster port.
+    #[must_use]
+    pub fn is_outbound_only(&self) -> bool {
+        self.cluster.is_empty()
+    }
 }
 
 /// Whether a member counts towards the quorum.

@@ -157,6 +157,10 @@ fn link(link: &NodeLink) -> LinkStatus {
             Some(LinkTrouble::Lossy) => LinkCondition::Lossy,
             Some(LinkTrouble::Broken) => LinkCondition::Broken,
         },
+        protocol: measured.is_some().then_some(match link.uses_tcp {
+            true => quorate_api::LinkProtocol::Tcp,
+            false => quorate_api::LinkProtocol::Udp,
+        }),
         round_trip_ms: measured.map(|(us, _)| us as f64 / 1_000.0),
         loss_percent: measured.map(|(_, permille)| f64::from(permille) / 10.0),
         relay,

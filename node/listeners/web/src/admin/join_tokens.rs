@@ -25,7 +25,7 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<JoinToken>> {
 pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinToken> {
     let address = match call.body.address {
         Some(address) => checked(address)?,
-        None => call.site.join_address.clone(),
+        None => usual_address(&call.site),
     };
     let lifetime = Duration::from_secs(call.body.lifetime_s.unwrap_or(limits::JOIN_TOKEN_LIFETIME_S));
     let cluster = &call.site.administrator.cluster;
@@ -43,6 +43,17 @@ pub(crate) async fn create(call: Call<CreateJoinToken>) -> Answer<CreatedJoinTok
         token: secret::shown(&token),
     };
     Ok(Reply::plain(created))
+}
+
+/// This node's own address, or a voter's if this node only dials out.
+fn usual_address(site: &crate::site::Site) -> String {
+    if !site.join_address.is_empty() {
+        return site.join_address.clone();
+    }
+    let mut members = site.replica.status().members;
+    members.retain(|member| member.kind == quorate_app::MemberKind::Voter && !member.witness);
+    let voter = members.into_iter().min_by_key(|member| member.down_since_ms.is_some());
+    voter.map_or("HOST:PORT".to_owned(), |voter| voter.cluster)
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {

@@ -70,11 +70,17 @@ fn disk(status: &ClusterStatus) -> String {
     }
 }
 
-/// One host with three ports, as usual, or three addresses.
+/// One host with its ports, as usual, or several addresses.
 fn addresses(node: &NodeStatus) -> String {
-    let all = [&node.radius, &node.https, &node.cluster];
+    match node.is_outbound_only() {
+        true => format!("{} (outbound only)", shortened([&node.radius, &node.https])),
+        false => shortened([&node.radius, &node.https, &node.cluster]),
+    }
+}
+
+fn shortened<const N: usize>(all: [&String; N]) -> String {
     let split = all.map(|address| address.rsplit_once(':').unwrap_or((address, "")));
-    let [(host, _), ..] = split;
+    let host = split[0].0;
     match split.iter().all(|(other, _)| *other == host) {
         true => format!("{host} {}", split.map(|(_, port)| port).join(" ")),
         false => all.map(String::as_str).join(" "),

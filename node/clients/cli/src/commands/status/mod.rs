@@ -75,7 +75,7 @@ impl Status {
                 "run: quorate doctor",
             )
         } else if !view.status.quorum {
-            let advice = "more than half of the voters must run and reach each other (cluster port, UDP)";
+            let advice = "more than half of the voters must run and reach each other (cluster port, UDP or TCP)";
             let message = match view.is_serving_in_isolation() {
                 true => "this node cannot reach a quorum, so it serves only the clients that allow isolation",
                 false => "this node cannot reach a quorum, so it answers no logins",

@@ -1,6 +1,6 @@
 //! The links between the nodes, and nodes that were cloned or contradict the others.
 
-use quorate_api::{ClusterStatus, LinkCondition, LinkStatus};
+use quorate_api::{ClusterStatus, LinkCondition, LinkProtocol, LinkStatus};
 
 use crate::output::{Table, shown_or};
 
@@ -20,13 +20,22 @@ pub fn links(status: &ClusterStatus) -> String {
             LinkCondition::Lossy => "LOSSY",
             LinkCondition::Broken => "BROKEN",
         })
+        .column("PROTOCOL", |link| match link.protocol {
+            Some(LinkProtocol::Udp) => "UDP",
+            Some(LinkProtocol::Tcp) => "TCP",
+            None => "-",
+        })
         .render("")
 }
 
 /// A link in one sentence.
 pub fn describe_link(status: &ClusterStatus, link: &LinkStatus) -> String {
+    let kind = match link.protocol {
+        Some(LinkProtocol::Tcp) => "TCP link",
+        Some(LinkProtocol::Udp) | None => "link",
+    };
     let subject = format!(
-        "the link between {} and {}",
+        "the {kind} between {} and {}",
         name(status, link.from),
         name(status, link.to)
     );

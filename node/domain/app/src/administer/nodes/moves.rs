@@ -22,12 +22,12 @@ pub async fn audit_moves(replica: Arc<dyn Replica>, own: NodeId) {
         }
         let is_new = |member: &&Member| {
             let node = state.node(member.id);
-            node.is_some_and(|node| node.address.as_deref() != Some(&member.cluster))
+            node.is_some_and(|node| node.address.as_deref() != Some(address_of(member)))
         };
         for member in status.members.iter().filter(is_new) {
             let command = Command::NoteAddress(NoteAddress {
                 node: member.id,
-                address: member.cluster.as_str().into(),
+                address: address_of(member).into(),
                 by: own,
             });
             // After a failure, the next check finds the same difference.
@@ -35,10 +35,17 @@ pub async fn audit_moves(replica: Arc<dyn Replica>, own: NodeId) {
             if replica.propose(&command, deadline).await.is_ok() {
                 tracing::info!(
                     name = member.name,
-                    address = member.cluster,
+                    address = address_of(member),
                     "recorded a node's address"
                 );
             }
         }
     }
+}
+
+fn address_of(member: &Member) -> &str {
+    if member.is_outbound_only() {
+        return "no open port";
+    }
+    &member.cluster
 }

@@ -9,7 +9,7 @@ use quorate_message::msg;
 use tokio::time::{Instant, sleep};
 
 use super::{Condition, NodeAction, Nodes, Shortfall};
-use crate::{AdminError, MemberKind, limits};
+use crate::{AdminError, Member, MemberKind, limits};
 
 impl Nodes {
     /// Makes a replica a voter, if it is healthy and logins would continue. Returns when that is committed.
@@ -22,6 +22,11 @@ impl Nodes {
         if self.replica.state().is_replica(node) {
             let status = self.replica.status();
             let member = status.members.iter().find(|member| member.id == node);
+            // Only its address tells a voter from its clone.
+            if member.is_some_and(Member::is_outbound_only) {
+                let hint = msg::open_cluster_port_first();
+                return Err(AdminError::field("node", msg::has_no_cluster_port(), hint));
+            }
             let health = self.require_health(|member| member.id == node).await;
             let member = member
                 .filter(|_| health.is_ok())

@@ -16,13 +16,28 @@ pub(super) fn card(status: &ClusterStatus) -> Html {
         vec![
             ends.html(),
             badge(link).html(),
+            protocol(link).text().html(),
             round_trip(link).text().html(),
             loss.text().html(),
         ]
     });
-    let columns = vec![t("Nodes"), t("Status"), t("Round trip"), t("Packet loss")];
+    let columns = vec![
+        t("Nodes"),
+        t("Status"),
+        t("Protocol"),
+        t("Round trip"),
+        t("Packet loss"),
+    ];
     let card = Card::new(t("Links between nodes")).part(Table::new(columns, rows));
     card.only_if(!status.network.links.is_empty())
+}
+
+fn protocol(link: &NodeLink) -> Option<&'static str> {
+    match link.state {
+        LinkState::Working { .. } if link.uses_tcp => Some("TCP"),
+        LinkState::Working { .. } => Some("UDP"),
+        LinkState::Broken { .. } => None,
+    }
 }
 
 /// None for a broken link.

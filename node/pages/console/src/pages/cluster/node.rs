@@ -15,12 +15,16 @@ pub(super) async fn show(visit: Visit) -> Outcome {
     let upgrade = appliance::link(&visit, node).await;
     let (member, report) = (&node.member, node.report.as_ref());
     let vitals = live::vital_names().into_iter().zip(live::vitals(node));
+    let address = match member.is_outbound_only() {
+        true => t("No open port (only dials out)"),
+        false => member.cluster.text(),
+    };
     let facts = vitals
         .fold(Facts::default(), |facts, (name, value)| facts.with(name, value))
         .with(t("Running since"), report.map(|report| Text::Time(report.started_ms)))
         .with("RADIUS", &member.radius)
         .with("HTTPS", &member.https)
-        .with(t("Cluster"), &member.cluster);
+        .with(t("Cluster"), address);
     let trouble = words::trouble(node).map(|(what, remedy)| Notice::warning(what).part(remedy));
     let page = Page::new(&member.name)
         .under(t("Cluster"), "/cluster")
@@ -106,7 +110,7 @@ fn role_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action
         MemberKind::Replica => (
             Action::new(t("Promote to voter"), address + "/promote"),
             t("Promote {node}? It will count towards the quorum, and may become the leader."),
-            node.report.is_some(),
+            node.report.is_some() && !member.is_outbound_only(),
         ),
         MemberKind::Voter | MemberKind::Learner => (
             Action::new(t("Demote to replica"), address + "/demote"),

@@ -99,6 +99,8 @@ fn nodes(status: &ClusterStatus, shows_details: bool) -> Html {
         let name = match shows_details {
             true => (&member.name).html().and(
                 format!("{} · {}", member.site, member.cluster)
+                    .trim_end_matches(" · ")
+                    .to_owned()
                     .text()
                     .within("muted small"),
             ),

@@ -165,7 +165,9 @@ impl From<NotFounded> for Mistake {
         let sentence = match refused.cause {
             Cause::TokenDamaged => incomplete(),
             Cause::TokenRefused => detailed(t("The cluster did not admit this machine. Create a new join command.")),
-            Cause::Unreachable => detailed(t("That node is not responding. Check that its UDP port is open.")),
+            Cause::Unreachable => detailed(t(
+                "That node is not responding. Check that its cluster port is open for UDP or TCP.",
+            )),
             Cause::Backup => detailed(t("This file cannot be read as a backup. Choose another one.")),
             Cause::Key => detailed(t(
                 "Enter the application key of the cluster that this backup was taken from.",
