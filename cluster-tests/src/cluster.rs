@@ -11,10 +11,13 @@ use tempfile::TempDir;
 use crate::crowd::{Crowd, Login};
 use crate::faketime::{Clocks, FakeClock};
 use crate::wire::{Reply, Request};
-use crate::{Person, api::Api, disk::Disk, limits, node::Node, process, relay::Relay, users, wait};
+use crate::{Person, api::Api, disk::Disk, limits, node::Node, process, relay::Protocol, relay::Relay, users, wait};
 
 /// The shared secret of every RADIUS client in the tests.
 pub const SECRET: &str = "testing the cluster 123";
+
+/// More nodes than any test adds to its cluster.
+const LATER_NODES: usize = 8;
 
 /// Source addresses of the RADIUS clients: each kind has its own.
 #[derive(Clone, Copy, Debug)]
@@ -117,6 +120,9 @@ impl Cluster {
 
     /// Builds `size` voters on loopback in an empty cluster.
     pub fn grow_to(&mut self, size: usize) -> Result<()> {
+        if self.ground.relay.is_none() && Protocol::chosen() == Protocol::Tcp {
+            self.ground.relay = Some(Relay::start(size + LATER_NODES, Ipv4Addr::LOCALHOST.into(), 1)?);
+        }
         self.found(Ipv4Addr::LOCALHOST.into(), None)?;
         for _ in 1..size {
             self.join(Ipv4Addr::LOCALHOST.into(), None)?;
@@ -146,22 +152,22 @@ impl Cluster {
     /// Runs `quorate join-token create` on a running node, then `quorate join` and `quorate run` on a new one. Waits
     /// until that is a voter, and returns its position in [`Cluster::nodes`].
     pub fn join(&mut self, ip: IpAddr, namespace: Option<String>) -> Result<usize> {
-        let newest = self.join_with(ip, namespace, &[])?;
+        let newest = self.join_prepared(self.prepare(ip, namespace)?, &[])?;
         self.until_voter(newest)?;
         Ok(newest)
     }
 
     /// The same with `--replica`. Waits until the new node is ready.
     pub fn join_replica(&mut self, ip: IpAddr, namespace: Option<String>) -> Result<usize> {
-        let newest = self.join_with(ip, namespace, &["--replica"])?;
+        let newest = self.join_prepared(self.prepare(ip, namespace)?, &["--replica"])?;
         self.until_role(newest, &["replica"])?;
         Ok(newest)
     }
 
-    fn join_with(&mut self, ip: IpAddr, namespace: Option<String>, options: &[&str]) -> Result<usize> {
+    /// Lets a node from [`Cluster::prepare`] join with these options, and starts it. Returns its position.
+    pub fn join_prepared(&mut self, mut node: Node, options: &[&str]) -> Result<usize> {
         let member = self.running().next().context("no node is running")?;
         let (token, host) = (self.join_token(member)?, self.nodes[member].cluster.to_string());
-        let mut node = self.prepare(ip, namespace)?;
         node.quorate(&[&["join", &host, "--token", &token], options].concat())?;
         node.start()?;
         self.nodes.push(node);
@@ -180,6 +186,7 @@ impl Cluster {
         let name = format!("n{}", at + 1);
         let mut node = Node::prepare(&self.folder.path().join(&name), &name, ip, namespace)?;
         if let Some(relay) = &self.ground.relay {
+            node.cluster = relay.address_for(at, node.cluster);
             node.advertise = Some(relay.front(at, node.cluster));
         }
         if self.ground.disks {

@@ -92,6 +92,27 @@ impl Network {
         self.nft(&format!("add rule inet cut input {source} drop"))
     }
 
+    /// Blocks the traffic between machines that matches these words of nftables, such as `meta l4proto udp`.
+    pub fn block(&self, matching: &str) -> Result<()> {
+        self.nft(&format!("add rule inet cut forward {matching} drop"))
+    }
+
+    /// Puts machine `at` behind a NAT device that lets no connection in. Each call gives the device another outer
+    /// address, with a `number` from 1, and makes it silently forget its connections.
+    pub fn translate(&self, at: usize, number: u8) -> Result<()> {
+        let link = format!("to-m{at}");
+        let commands = [
+            "add table ip nat ; flush table ip nat".to_owned(),
+            "add chain ip nat filter { type filter hook forward priority 1 ; }".to_owned(),
+            "add chain ip nat source { type nat hook postrouting priority 100 ; }".to_owned(),
+            format!("add rule ip nat filter iifname {link} tcp flags == syn ct mark set {number}"),
+            format!("add rule ip nat filter iifname {link} ct mark != {number} drop"),
+            format!("add rule ip nat filter oifname {link} ct mark != {number} drop"),
+            format!("add rule ip nat source iifname {link} snat to 10.77.200.{number}"),
+        ];
+        self.nft(&commands.join(" ; "))
+    }
+
     /// Removes all blocks.
     pub fn reconnect(&self) -> Result<()> {
         self.nft("flush table inet cut")

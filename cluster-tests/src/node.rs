@@ -36,6 +36,8 @@ pub struct Node {
     pub replace_damaged: bool,
     /// Additional lines for its section `[https]`.
     pub https_lines: String,
+    /// The same for `[cluster]`.
+    pub cluster_lines: String,
     /// Additional sections for its configuration.
     pub sections: String,
     child: Option<Child>,
@@ -59,6 +61,7 @@ impl Node {
             namespace,
             replace_damaged: true,
             https_lines: String::new(),
+            cluster_lines: String::new(),
             sections: String::new(),
             child: None,
         };
@@ -82,14 +85,14 @@ impl Node {
         let (radius, https, cluster) = (self.radius, self.https, self.cluster);
         let (name, replace_damaged, sections) = (&self.name, self.replace_damaged, &self.sections);
         let site = String::from_iter(self.site.iter().map(|site| format!("site = \"{site}\"\n")));
-        let https_lines = &self.https_lines;
+        let (https_lines, cluster_lines) = (&self.https_lines, &self.cluster_lines);
         let dialled = self.advertise.unwrap_or(cluster);
         // A simulated disk is in memory, and so is its reserve.
         let limits = self.disk.as_ref().map_or("", |_| "\n[limits]\ndisk_reserve_mib = 8\n");
         format!(
             "[node]\nname = \"{name}\"\n{site}data_dir = \"{home}/data\"\n\n\
              [radius]\nlisten = [\"{radius}\"]\n\n[https]\nlisten = [\"{https}\"]\n{https_lines}\n\
-             [cluster]\nlisten = \"{cluster}\"\nadvertise = \"{dialled}\"\nreplace_damaged = {replace_damaged}\n\n\
+             [cluster]\nlisten = \"{cluster}\"\nadvertise = \"{dialled}\"\nreplace_damaged = {replace_damaged}\n{cluster_lines}\n\
              [key]\nfile = \"{home}/application.key\"\n\n\
              [api]\nsocket = \"{home}/quorate.sock\"\n{limits}{sections}"
         )

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use cluster_tests::crowd::{Ended, Login};
-use cluster_tests::relay::{Conditions, Relay};
+use cluster_tests::relay::{Conditions, Protocol, Relay};
 use cluster_tests::{
     Cluster, Environment, Expect, Person, limits, otp, process, users, wait, with_cluster, with_cluster_on,
 };
@@ -36,11 +36,16 @@ fn an_idle_replica_uses_little_and_serves_over_64_kilobits_through_a_failover() 
     with_branch(|cluster| {
         let mut users = cluster.add_users("u", 20)?;
         cluster.converged()?;
+        let most = match Protocol::chosen() {
+            Protocol::Udp => 25.0,
+            // Larger headers, and acknowledgements on two layers.
+            Protocol::Tcp => 45.0,
+        };
         // The first seconds have the handshakes.
         wait::until_ok("the line to be idle", limits::READY, || {
             let kilobits = kilobits_per_second(cluster.relay()?, Duration::from_secs(10));
             eprintln!("idle: {kilobits:.1} kbit/s");
-            ensure!(kilobits <= 25.0, "{kilobits} kbit/s");
+            ensure!(kilobits <= most, "{kilobits} kbit/s");
             Ok(())
         })?;
 

@@ -6,6 +6,7 @@ mod directory_administrator;
 pub mod directory_mschap;
 mod directory_previous_password;
 mod doctor;
+mod firewalls;
 mod host_names;
 mod namespaces;
 mod new_replica;

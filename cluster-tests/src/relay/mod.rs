@@ -7,8 +7,12 @@
 //! one constant address for each other node. Datagrams of non-members (a joining node uses another port) pass
 //! unchanged.
 //!
+//! A relay passes either UDP or [TCP](tcp). With `QUORATE_TEST_TCP` set, every cluster on loopback gets one for TCP.
+//!
 //! One thread, one event loop. Random decisions come from a seed, but the order of datagrams depends on the kernel's
 //! scheduler, so a run cannot be repeated exactly.
+
+mod tcp;
 
 use std::{
     cmp::Reverse,
@@ -22,10 +26,11 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, bail};
 use rustix::event::{PollFd, PollFlags, Timespec, epoll, poll};
-use rustix::{buffer::spare_capacity, fd::OwnedFd};
+use rustix::{buffer::spare_capacity, fd::AsFd, fd::OwnedFd};
 
+use self::tcp::RawSocket;
 use crate::{Cluster, Environment, dice::Dice, with_cluster_on};
 
 /// The longest sleep of the loop, which has to notice when it should stop.
@@ -42,11 +47,34 @@ const BURST_LATE: Duration = Duration::from_millis(40);
 /// The buffer of the router in front of a slow line.
 const LINE_QUEUE: Duration = Duration::from_millis(100);
 
-/// The headers of IPv4 and UDP.
+/// The headers of IPv4 and UDP. A TCP packet is counted with eight bytes too many.
 const HEADER_BYTES: usize = 28;
 
 /// Larger than any datagram.
 const DATAGRAM_BYTES: usize = 65_536;
+
+/// A pair's port is given to another pair after this time without a packet. Each TCP connection is a new pair.
+const PAIR_LIFETIME: Duration = Duration::from_secs(70);
+
+/// The relay's address for TCP on loopback. Its raw socket gets a copy of every TCP packet to that address.
+const TCP_LOOPBACK: Ipv4Addr = Ipv4Addr::new(127, 0, 77, 1);
+
+/// What a relay passes. The other protocol does not get through.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Protocol {
+    Udp,
+    Tcp,
+}
+
+impl Protocol {
+    /// The one for this run of the tests.
+    pub fn chosen() -> Self {
+        match std::env::var_os("QUORATE_TEST_TCP") {
+            Some(_) => Self::Tcp,
+            None => Self::Udp,
+        }
+    }
+}
 
 /// What a link does to datagrams.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -118,6 +146,7 @@ pub struct Counts {
 
 /// A running relay. It stops when dropped.
 pub struct Relay {
+    protocol: Protocol,
     fronts: Vec<SocketAddr>,
     shared: Arc<Shared>,
     thread: Option<JoinHandle<()>>,
@@ -133,13 +162,15 @@ struct Shared {
 struct Topology {
     /// The addresses on which the members really listen.
     members: Vec<Option<SocketAddr>>,
+    /// Whether members call from any port of their IP address.
+    ignores_ports: bool,
     /// Conditions of the links (from, to) that are disturbed.
     links: BTreeMap<(usize, usize), Conditions>,
     counts: Counts,
     /// What each member has sent and was sent, with headers, whether it arrived or not.
     bytes: BTreeMap<usize, u64>,
     /// Members whose outgoing connections are to get other ports.
-    rebinding: Vec<SocketAddr>,
+    rebinding: Vec<usize>,
     hidden: Option<usize>,
 }
 
@@ -147,12 +178,23 @@ impl Relay {
     /// Starts a relay for `count` members, with all its sockets on `ip`, in the network namespace of the calling
     /// thread.
     pub fn start(count: usize, ip: IpAddr, seed: u64) -> Result<Self> {
-        let sockets = (0..count).map(|_| open(ip)).collect::<Result<Vec<UdpSocket>>>()?;
-        let fronts = sockets.iter().map(UdpSocket::local_addr).collect::<Result<_, _>>()?;
+        Self::passing(Protocol::chosen(), count, ip, seed)
+    }
+
+    /// The same for this protocol.
+    pub fn passing(protocol: Protocol, count: usize, ip: IpAddr, seed: u64) -> Result<Self> {
+        let raw = match (protocol, ip) {
+            (Protocol::Udp, _) => None,
+            (Protocol::Tcp, IpAddr::V4(ip)) if ip.is_loopback() => Some(RawSocket::open(TCP_LOOPBACK)?),
+            (Protocol::Tcp, IpAddr::V4(ip)) => Some(RawSocket::open(ip)?),
+            (Protocol::Tcp, IpAddr::V6(_)) => bail!("a relay for TCP needs IPv4"),
+        };
         let shared = Arc::new(Shared::default());
         shared.topology().members = vec![None; count];
+        shared.topology().ignores_ports = protocol == Protocol::Tcp;
         let mut event_loop = EventLoop {
             ip,
+            raw,
             sockets: Vec::new(),
             epoll: epoll::create(epoll::CreateFlags::CLOEXEC)?,
             shared: Arc::clone(&shared),
@@ -163,15 +205,28 @@ impl Relay {
             started: Instant::now(),
             overtaken: BTreeMap::new(),
         };
-        for (at, socket) in sockets.into_iter().enumerate() {
-            event_loop.add(socket, Role::Front(at))?;
+        if let Some(raw) = &event_loop.raw {
+            event_loop.watch(&raw.socket, RAW)?;
         }
+        for at in 0..count {
+            event_loop.open_at(at, Role::Front(at))?;
+        }
+        let fronts = event_loop.sockets.iter().map(|one| one.address).collect();
         let thread = std::thread::spawn(move || event_loop.run());
         Ok(Self {
+            protocol,
             fronts,
             shared,
             thread: Some(thread),
         })
+    }
+
+    /// Where member `at` has to listen instead of `address`. Only its IP address shows whose a TCP connection is.
+    pub fn address_for(&self, at: usize, address: SocketAddr) -> SocketAddr {
+        if self.protocol == Protocol::Tcp && address.ip().is_loopback() {
+            return ([127, 0, 78, 1 + at as u8], address.port()).into();
+        }
+        address
     }
 
     /// Returns the address to which other nodes must connect to reach member `at`, which really listens on `address`.
@@ -210,9 +265,7 @@ impl Relay {
 
     /// Gives the connections that a member has opened other source ports, as a NAT device does when it restarts.
     pub fn change_ports(&self, member: usize) {
-        let mut topology = self.shared.topology();
-        let address = topology.members[member];
-        topology.rebinding.extend(address);
+        self.shared.topology().rebinding.push(member);
     }
 
     /// Puts a member behind NAT without a forwarded port: only the connections that it opens work.
@@ -247,15 +300,29 @@ impl Shared {
 
 impl Topology {
     fn member(&self, address: SocketAddr) -> Option<usize> {
-        self.members.iter().position(|member| *member == Some(address))
+        let is_it = |member: SocketAddr| member == address || (self.ignores_ports && member.ip() == address.ip());
+        self.members.iter().position(|member| member.is_some_and(is_it))
     }
 }
 
 /// A socket of the relay.
 struct RelaySocket {
-    socket: UdpSocket,
+    port: Port,
+    address: SocketAddr,
     role: Role,
+    used: Instant,
 }
+
+enum Port {
+    Udp(UdpSocket),
+    /// Its packets come and go through the raw socket.
+    Tcp {
+        _taken: socket2::Socket,
+    },
+}
+
+/// Stands for the raw socket among the positions of the others.
+const RAW: usize = usize::MAX;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
@@ -272,6 +339,8 @@ type Delayed = (Instant, u64, usize, SocketAddr, Vec<u8>);
 /// The event loop.
 struct EventLoop {
     ip: IpAddr,
+    /// Only for TCP.
+    raw: Option<RawSocket>,
     sockets: Vec<RelaySocket>,
     /// There is a socket for each pair of members, which is too many to poll one by one.
     epoll: OwnedFd,
@@ -291,8 +360,9 @@ impl EventLoop {
         let mut buffer = vec![0; DATAGRAM_BYTES];
         while !self.shared.stop.load(Ordering::Relaxed) {
             for index in self.wait() {
-                while let Ok((length, from)) = self.sockets[index].socket.recv_from(&mut buffer) {
-                    self.forward(index, from, &buffer[..length]);
+                match index {
+                    RAW => self.receive_tcp(&mut buffer),
+                    _ => self.receive_udp(index, &mut buffer),
                 }
             }
             self.deliver_what_is_due();
@@ -300,13 +370,36 @@ impl EventLoop {
         }
     }
 
+    fn receive_udp(&mut self, index: usize, buffer: &mut [u8]) {
+        while let Port::Udp(socket) = &self.sockets[index].port
+            && let Ok((length, from)) = socket.recv_from(buffer)
+        {
+            self.forward(index, from, &buffer[..length]);
+        }
+    }
+
+    fn receive_tcp(&mut self, buffer: &mut [u8]) {
+        while let Some(arrival) = self.raw.as_ref().and_then(|raw| raw.receive(buffer)) {
+            if let Some(index) = self.sockets.iter().position(|one| one.address.port() == arrival.port) {
+                for segment in &arrival.segments {
+                    self.forward(index, arrival.from, segment);
+                }
+            }
+        }
+    }
+
     fn rebind(&mut self) {
         let members = std::mem::take(&mut self.shared.topology().rebinding);
-        let is_due = |one: &RelaySocket| matches!(one.role, Role::Pair { from, .. } if members.contains(&from));
-        for (index, one) in self.sockets.iter_mut().enumerate().filter(|(_, one)| is_due(one)) {
-            one.socket = open(self.ip).expect("another port");
-            let data = epoll::EventData::new_u64(index as u64);
-            epoll::add(&self.epoll, &one.socket, data, epoll::EventFlags::IN).expect("room for a socket");
+        if members.is_empty() {
+            return;
+        }
+        for index in 0..self.sockets.len() {
+            let role = self.sockets[index].role;
+            let Role::Pair { from, .. } = role else { continue };
+            let caller = self.shared.topology().member(from);
+            if caller.is_some_and(|caller| members.contains(&caller)) {
+                self.open_at(index, role).expect("another port");
+            }
         }
     }
 
@@ -414,9 +507,7 @@ impl EventLoop {
 
     fn dispatch(&mut self, late: Duration, leaves: usize, address: SocketAddr, bytes: &[u8]) {
         if late.is_zero() {
-            // A datagram that cannot be sent is lost, as with UDP in general.
-            let _ = self.sockets[leaves].socket.send_to(bytes, address);
-            return;
+            return self.deliver(leaves, address, bytes);
         }
         self.sequence += 1;
         let delayed = (Instant::now() + late, self.sequence, leaves, address, bytes.to_vec());
@@ -427,25 +518,62 @@ impl EventLoop {
         let now = Instant::now();
         while self.later.peek().is_some_and(|Reverse(delayed)| delayed.0 <= now) {
             if let Some(Reverse((_, _, leaves, address, bytes))) = self.later.pop() {
-                let _ = self.sockets[leaves].socket.send_to(&bytes, address);
+                self.deliver(leaves, address, &bytes);
             }
+        }
+    }
+
+    fn deliver(&self, leaves: usize, address: SocketAddr, bytes: &[u8]) {
+        let one = &self.sockets[leaves];
+        match (&one.port, &self.raw) {
+            // A datagram that cannot be sent is lost, as with UDP in general.
+            (Port::Udp(socket), _) => drop(socket.send_to(bytes, address)),
+            (Port::Tcp { .. }, raw) => raw.iter().for_each(|raw| raw.send(one.address.port(), address, bytes)),
         }
     }
 
     /// Returns the socket of this pair, and opens it for the first datagram.
     fn socket_for(&mut self, role: Role) -> Option<usize> {
         if let Some(there) = self.sockets.iter().position(|one| one.role == role) {
+            self.sockets[there].used = Instant::now();
             return Some(there);
         }
-        self.add(open(self.ip).ok()?, role).ok()
+        let is_spent = |one: &RelaySocket| matches!(one.role, Role::Pair { .. }) && one.used.elapsed() > PAIR_LIFETIME;
+        let index = self.sockets.iter().position(is_spent).unwrap_or(self.sockets.len());
+        self.open_at(index, role).ok().map(|()| index)
     }
 
-    fn add(&mut self, socket: UdpSocket, role: Role) -> Result<usize> {
-        let index = self.sockets.len();
+    /// Opens a port, in place of the one at this position or after the last.
+    fn open_at(&mut self, index: usize, role: Role) -> Result<()> {
+        let (address, port) = match &self.raw {
+            Some(raw) => {
+                let taken = raw.take_port()?;
+                let address = taken.local_addr()?.as_socket().context("no IP address")?;
+                (address, Port::Tcp { _taken: taken })
+            }
+            None => {
+                let socket = open(self.ip)?;
+                self.watch(&socket, index)?;
+                (socket.local_addr()?, Port::Udp(socket))
+            }
+        };
+        let used = Instant::now();
+        let opened = RelaySocket {
+            port,
+            address,
+            role,
+            used,
+        };
+        match self.sockets.get_mut(index) {
+            Some(previous) => *previous = opened,
+            None => self.sockets.push(opened),
+        }
+        Ok(())
+    }
+
+    fn watch(&self, socket: &impl AsFd, index: usize) -> Result<()> {
         let data = epoll::EventData::new_u64(index as u64);
-        epoll::add(&self.epoll, &socket, data, epoll::EventFlags::IN)?;
-        self.sockets.push(RelaySocket { socket, role });
-        Ok(index)
+        Ok(epoll::add(&self.epoll, socket, data, epoll::EventFlags::IN)?)
     }
 
     fn chance(&mut self, percent: u8) -> bool {
@@ -495,7 +623,7 @@ mod tests {
 
     /// A relay, its two members, and the front of the second.
     fn two_members() -> (Relay, UdpSocket, UdpSocket, SocketAddr) {
-        let relay = Relay::start(2, LOCALHOST, 1).unwrap();
+        let relay = Relay::passing(Protocol::Udp, 2, LOCALHOST, 1).unwrap();
         let (a, b) = (open(LOCALHOST).unwrap(), open(LOCALHOST).unwrap());
         relay.front(0, a.local_addr().unwrap());
         let front = relay.front(1, b.local_addr().unwrap());
