@@ -1,4 +1,5 @@
 //! Three nodes at three sites, with default settings, beside etcd: round trips per login, rate and failover.
+//! Quorate is measured over UDP and over TCP, without and with loss. The relay for TCP needs root.
 //!
 //! All traffic between the nodes passes a relay in this process, also at 0 ms. The round trips of a login are the
 //! growth of its median time from one distance to the next, divided by the growth of the round trip.
@@ -10,7 +11,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use clap::{Args, ValueEnum};
 use cluster_tests::application::Application;
-use cluster_tests::relay::{Conditions, Relay};
+use cluster_tests::relay::{Conditions, Protocol, Relay};
 use cluster_tests::users::PASSWORD;
 use cluster_tests::{Cluster, Environment, Person, cluster::Sources, crowd::Login, figures::percentile};
 use cluster_tests::{load::Load, wait, wire::Request};
@@ -44,6 +45,12 @@ pub struct Options {
     /// Round trips to measure besides 0, in ms
     #[arg(long, value_delimiter = ',', default_value = "20,80,300")]
     round_trips: Vec<u64>,
+    /// The only protocol that gets through between the nodes, in turn
+    #[arg(long, value_delimiter = ',', default_value = "udp,tcp")]
+    protocols: Vec<Protocol>,
+    /// Packets that are lost in each direction, in percent, in turn
+    #[arg(long, value_delimiter = ',', default_value = "0,2")]
+    losses: Vec<u8>,
     /// Users in each system
     #[arg(long, default_value_t = 100_000)]
     users: usize,
@@ -84,7 +91,7 @@ pub fn run(options: &Options) -> Result<()> {
     options.parts.iter().try_for_each(|part| match part {
         Part::Logins => logins(options),
         Part::Replicas => super::replicas::run(options.replicas),
-        Part::Passes => super::passes::run(relayed(NODES)?, Duration::from_secs(options.seconds)),
+        Part::Passes => super::passes::run(relayed(Protocol::Udp, NODES)?, Duration::from_secs(options.seconds)),
     })
 }
 
@@ -92,20 +99,31 @@ fn logins(options: &Options) -> Result<()> {
     let mut logins = Logins::default();
     let mut table = Table::new(&["System", "Round trip ms", "Logins/s", "Failover p50 ms", "Longest ms"]);
 
-    let mut quorate = Quorate::make(relayed(NODES)?, options.users, PER_SECOND)?;
-    quorate.start()?;
-    let shop = Application::create(quorate.cluster(), "shop")?;
-    let move_apart = |quorate: &Quorate, ms| {
-        quorate.cluster().relay()?.set_all(Conditions::with_round_trip_ms(ms));
-        std::thread::sleep(SETTLING);
-        Ok(())
-    };
-    for (ms, rate) in rates(&mut quorate, move_apart, options)? {
-        move_apart(&quorate, ms)?;
-        logins.with_a_password(quorate.cluster(), &shop, ms)?;
-        table.row(measure_system(&mut quorate, &mut logins, ms, rate, options)?);
+    for protocol in &options.protocols {
+        let mut quorate = Quorate::make(relayed(*protocol, NODES)?, options.users, PER_SECOND)?;
+        quorate.start()?;
+        let shop = Application::create(quorate.cluster(), "shop")?;
+        for &loss_percent in &options.losses {
+            let name = format!(
+                "Quorate, {}, {loss_percent} % loss",
+                format!("{protocol:?}").to_uppercase()
+            );
+            let move_apart = |quorate: &Quorate, ms| {
+                quorate.cluster().relay()?.set_all(Conditions {
+                    loss_percent,
+                    ..Conditions::with_round_trip_ms(ms)
+                });
+                std::thread::sleep(SETTLING);
+                Ok(())
+            };
+            for (ms, rate) in rates(&mut quorate, move_apart, options)? {
+                move_apart(&quorate, ms)?;
+                logins.with_a_password(&name, quorate.cluster(), &shop, ms)?;
+                table.row(measure_system(&name, &mut quorate, &mut logins, ms, rate, options)?);
+            }
+        }
+        quorate.stop()?;
     }
-    quorate.stop()?;
 
     let delay = Delay::default();
     let mut etcd = Etcd::make(options.users, Some(&delay))?;
@@ -117,7 +135,7 @@ fn logins(options: &Options) -> Result<()> {
     };
     for (ms, rate) in rates(&mut etcd, move_apart, options)? {
         move_apart(&etcd, ms)?;
-        table.row(measure_system(&mut etcd, &mut logins, ms, rate, options)?);
+        table.row(measure_system("etcd", &mut etcd, &mut logins, ms, rate, options)?);
     }
     etcd.stop()?;
     logins.print();
@@ -125,9 +143,9 @@ fn logins(options: &Options) -> Result<()> {
     Ok(())
 }
 
-fn relayed(nodes: usize) -> Result<Environment> {
+fn relayed(protocol: Protocol, nodes: usize) -> Result<Environment> {
     Ok(Environment {
-        relay: Some(Relay::start(nodes, Ipv4Addr::LOCALHOST.into(), 1)?),
+        relay: Some(Relay::passing(protocol, nodes, Ipv4Addr::LOCALHOST.into(), 1)?),
         ..Environment::default()
     })
 }
@@ -152,13 +170,13 @@ fn rates<S: System>(
 }
 
 fn measure_system(
+    name: &str,
     system: &mut dyn System,
     logins: &mut Logins,
     ms: u64,
     rate: f64,
     options: &Options,
 ) -> Result<Vec<String>> {
-    let name = system.name();
     eprintln!("  … {name} at {ms} ms");
     logins.measure(format!("{name}, a code"), ms, system.leader()?, |node| {
         let clients = (0..USERS_AT_ONCE).map(|_| system.client());
@@ -194,34 +212,30 @@ impl Logins {
         Ok(())
     }
 
-    fn with_a_password(&mut self, cluster: &Cluster, shop: &Application, ms: u64) -> Result<()> {
+    fn with_a_password(&mut self, name: &str, cluster: &Cluster, shop: &Application, ms: u64) -> Result<()> {
+        let series = self.0.len();
         let users = |stem: &str, node: usize| -> Result<Vec<Vec<Person>>> {
-            let all = cluster.add_users(&format!("{stem}-{ms}-{node}-"), USERS_AT_ONCE * LOGINS_EACH)?;
+            let all = cluster.add_users(&format!("{stem}-{series}-{ms}-{node}-"), USERS_AT_ONCE * LOGINS_EACH)?;
             Ok(all.chunks(LOGINS_EACH).map(<[Person]>::to_vec).collect())
         };
+        self.measure(format!("{name}, password then code"), ms, cluster.leader()?, |node| {
+            let (server, users) = (cluster.nodes[node].radius, users("radius", node)?.into_iter());
+            at_once(
+                users.map(|users| (cluster.gateway::<()>(), users)).collect(),
+                |(gateway, users)| {
+                    let mut user = users.pop().context("no user is left")?;
+                    let request = user.login_with(gateway.secret(), PASSWORD);
+                    let challenge = gateway.ask(Login::once(request, server))?.context("no challenge")?;
+                    let (code, state) = (user.code(), challenge.state());
+                    let request = Request::access(gateway.secret(), &user.name, code.as_bytes(), state);
+                    let reply = gateway.ask(Login::once(request, server))?;
+                    ensure!(reply.is_some_and(|reply| reply.is_accept()), "a login failed");
+                    Ok(())
+                },
+            )
+        })?;
         self.measure(
-            "Quorate, password then code".to_owned(),
-            ms,
-            cluster.leader()?,
-            |node| {
-                let (server, users) = (cluster.nodes[node].radius, users("radius", node)?.into_iter());
-                at_once(
-                    users.map(|users| (cluster.gateway::<()>(), users)).collect(),
-                    |(gateway, users)| {
-                        let mut user = users.pop().context("no user is left")?;
-                        let request = user.login_with(gateway.secret(), PASSWORD);
-                        let challenge = gateway.ask(Login::once(request, server))?.context("no challenge")?;
-                        let (code, state) = (user.code(), challenge.state());
-                        let request = Request::access(gateway.secret(), &user.name, code.as_bytes(), state);
-                        let reply = gateway.ask(Login::once(request, server))?;
-                        ensure!(reply.is_some_and(|reply| reply.is_accept()), "a login failed");
-                        Ok(())
-                    },
-                )
-            },
-        )?;
-        self.measure(
-            "Quorate, password then code, API".to_owned(),
+            format!("{name}, password then code, API"),
             ms,
             cluster.leader()?,
             |node| {
@@ -295,7 +309,7 @@ fn at_once<C: Send>(clients: Vec<C>, log_in: impl Fn(&mut C) -> Result<()> + Syn
 
 fn join(users: usize) -> Result<()> {
     let mut cluster = Cluster::empty(Sources::LOOPBACK)?;
-    cluster.ground = relayed(NODES + 1)?;
+    cluster.ground = relayed(Protocol::Udp, NODES + 1)?;
     cluster.grow_to(NODES)?;
     let people = cluster.add_users("u", users)?;
     cluster.converged()?;
