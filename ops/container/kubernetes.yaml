@@ -67,6 +67,7 @@ spec:
             - {name: radius, containerPort: 1812, protocol: UDP}
             - {name: radsec, containerPort: 2083}
             - {name: cluster, containerPort: 7443, protocol: UDP}
+            - {name: cluster-tcp, containerPort: 7443}
           startupProbe:
             httpGet: {scheme: HTTPS, port: https, path: /livez}
             failureThreshold: 60
@@ -113,6 +114,7 @@ spec:
   selector: {app.kubernetes.io/name: quorate}
   ports:
     - {name: cluster, port: 7443, protocol: UDP}
+    - {name: cluster-tcp, port: 7443}
 ---
 apiVersion: v1
 kind: Service
