@@ -11,7 +11,7 @@ use crate::table::{Table, whole};
 pub fn print(columns: &[(String, Results)]) {
     summary(columns).print();
     if let Some((name, results)) = columns.last() {
-        println!("  Stepped up or refused at other thresholds ({name}):");
+        println!("  Asked for an extra factor or refused at other thresholds ({name}):");
         trade_off(results).print();
     }
 }
@@ -28,7 +28,7 @@ fn summary(columns: &[(String, Results)]) -> Table {
     });
     for kind in BTreeSet::from_iter(columns.iter().flat_map(|(_, it)| it.intruders.keys())) {
         row(
-            &format!("{kind} stepped up or refused"),
+            &format!("{kind} asked for an extra factor or refused"),
             &|it| match it.intruders.get(kind) {
                 Some(tally) => format!("{} of {}", percent(tally.share(None)), whole(tally.logins as f64)),
                 None => percent(None),
@@ -36,10 +36,12 @@ fn summary(columns: &[(String, Results)]) -> Table {
         );
     }
     for (user, rank) in [("median", 50), ("90th percentile", 90)] {
-        let label = format!("first {FIRST_LOGINS} logins stepped up, {user} user");
+        let label = format!("first {FIRST_LOGINS} logins asked for an extra factor, {user} user");
         row(&label, &|it| percent(it.share_of_user(rank, None)));
     }
-    row("all honest logins stepped up", &|it| percent(it.honest.share(None)));
+    row("all honest logins asked for an extra factor", &|it| {
+        percent(it.honest.share(None))
+    });
     row("honest logins rated High", &|it| {
         format!("{} of {}", it.honest.high, whole(it.honest.logins as f64))
     });

@@ -33,7 +33,7 @@ messages! {
     signal_announced_trip(country: Message) = "A trip to {country} was announced";
     signal_used_by_colleagues(count) = "{count} colleagues use this address, so it does not count as travel";
     signal_cleared() = "The helpdesk cleared a false alarm, so the login is not rated High";
-    signal_step_up_started() = "An earlier step of this login already required a step-up";
+    signal_step_up_started() = "An earlier step of this login already required an extra factor";
     use_country_letters() = "use two letters, such as PT for Portugal";
     is_before_trip() = "is before the start of the trip";
     is_too_many_days_ahead(max) = "is more than {max} days from now";

@@ -23,7 +23,7 @@ messages! {
     tightening_migration_enrolment() =
         "While a client has a migration upstream, a password alone will no longer enrol a first token. Invite these users.";
     tightening_step_up_by_client() =
-        "A RADIUS method without a prompt will no longer avoid a step-up. Its users will need a push token, or a code after their name.";
+        "A RADIUS method without a prompt will no longer avoid the extra factor. Its users will need a push token, or a code after their name.";
     tightening_renewal_after_factors() =
         "Where a directory allows password changes, an expired password will be changed after the other factors. \
          Users who have a factor will be able to change it only in a login that asks for one.";

@@ -263,7 +263,7 @@ pub enum Reason {
     #[error("a local user and a user of the default directory both have this name")]
     #[n(198)]
     AmbiguousName,
-    #[error("the first factor was right, but the step-up was never answered")]
+    #[error("the first factor was right, but the extra factor was never given")]
     #[n(480)]
     StepUpUnanswered,
     #[error("the outer name is not a name of the user who logs in")]
