@@ -57,8 +57,8 @@ pub(crate) async fn preview<Req, Res: DeserializeOwned>(
     let mut shown = groups::unread(visit);
     if let Some(weakened) = &lockouts.weakened {
         shown = shown.and(ways_in::preview(weakened));
-        // A lockout has a question of its own, so the button would not save.
-        if lockouts.would_lock_out == 0 {
+        // A lockout has a question of its own, and no one can accept ways that the search has not got to.
+        if lockouts.would_lock_out == 0 && weakened.unexamined_users == 0 {
             let digest = digest(&request);
             shown = shown.and(Html::of(AcceptPreview { digest }));
         }
