@@ -206,6 +206,8 @@ pub const TUNNEL_UNSENT_BYTES: u32 = 16 << 10;
 pub const TUNNEL_STALL_MS: u64 = 10_000;
 /// Datagrams that a tunnel reads ahead of QUIC: two TLS records.
 pub const TUNNEL_RECEIVED_DATAGRAMS: usize = 32;
+/// Bytes that are read for a tunnel's TLS handshake, which gives other tasks no turn: several times a usual one.
+pub const TUNNEL_HANDSHAKE_BYTES: usize = 12 << 10;
 /// Bytes that are read from a tunnel before its other end has shown who it is: twice [`STRANGER_WINDOW_BYTES`].
 pub const STRANGER_TUNNEL_BYTES: usize = 128 << 10;
 /// Bytes that are read from a tunnel before other tasks have their turn. At worst, they cost as much as a handshake.

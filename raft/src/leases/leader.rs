@@ -37,25 +37,22 @@ pub struct Granted {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Holder {
     node: u64,
-    /// The one on which it has asked.
-    connection: u64,
-    was_outbound_only: bool,
+    /// For a replica without an address, the connection on which it has asked.
+    connection: Option<u64>,
 }
 
 impl Holder {
     pub fn of(shared: &Shared, caller: Caller) -> Self {
         Self {
             node: caller.node,
-            connection: caller.connection,
-            was_outbound_only: shared.peers.is_outbound_only(caller.node),
+            connection: shared.peers.is_outbound_only(caller.node).then_some(caller.connection),
         }
     }
 
     pub fn own(shared: &Shared) -> Self {
         Self {
             node: shared.id,
-            connection: 0,
-            was_outbound_only: false,
+            connection: None,
         }
     }
 }
@@ -134,10 +131,10 @@ async fn until_applied_at(shared: &Shared, holder: Holder, index: u64) {
 async fn ask(shared: &Shared, holder: Holder, request: &Request) -> Option<Response> {
     let peers = &shared.peers;
     // The seat of such a replica can pass to a clone while the lease lasts, and the clone must not answer for it.
-    let answer = if holder.was_outbound_only || peers.is_outbound_only(holder.node) {
+    let answer = if holder.connection.is_some() || peers.is_outbound_only(holder.node) {
         let link = peers
             .path(holder.node)?
-            .link_to_owner_of(shared.id, holder.connection)?;
+            .link_to_owner_of(shared.id, holder.connection?)?;
         exchange(&*link, request, &mut []).await
     } else {
         peers.call(holder.node, request, &mut [], LEASE_WITH_MARGIN).await

@@ -20,10 +20,10 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 use super::path::Heard;
-use crate::limits;
 use crate::ports::Caller;
 use crate::shared::Shared;
 use crate::standing::is_quorum;
+use crate::{limits, progress};
 
 /// What is known about the nodes that probe this one.
 #[derive(Default)]
@@ -172,7 +172,11 @@ fn is_another_process(shared: &Shared, caller: Caller) -> bool {
     }
     // Members may have given the seat to different processes. If each stopped the other one, none would be left. The
     // original may reach the leader only through a relay, and then names no connection.
-    shared.leads() && matches!(claim, Claim::Disowned | Claim::Pending)
+    if !shared.leads() {
+        return false;
+    }
+    // A leader that is cut off keeps its role, beside the one that the others have elected.
+    progress::is_led(shared) && matches!(claim, Claim::Disowned | Claim::Pending)
 }
 
 /// The last words of a clone that the member with this name has found out.

@@ -163,7 +163,8 @@ impl Sockets {
             }
         };
         // The peer may have started a moment ago, while QUIC pauses between two of its attempts.
-        let patience = took + Duration::from_millis(limits::UDP_LAST_CHANCE_MS);
+        // A slow proxy says nothing about UDP, and the other end does not keep an unused tunnel for long.
+        let patience = took.min(call.patience / 4) + Duration::from_millis(limits::UDP_LAST_CHANCE_MS);
         if let Ok(dialled) = self.dial_udp(Call { patience, ..call }).await {
             return Ok(dialled);
         }

@@ -15,6 +15,8 @@ pub struct Metered<S> {
     pub stream: S,
     /// Whether QUIC has shown who is at the other end.
     pub is_identified: Arc<AtomicBool>,
+    /// What may be read until then.
+    pub allowed_bytes: usize,
     read_bytes: usize,
     /// Those since other tasks have last had their turn.
     turn_bytes: usize,
@@ -25,6 +27,7 @@ impl<S> Metered<S> {
         Self {
             stream,
             is_identified: Arc::default(),
+            allowed_bytes: limits::TUNNEL_HANDSHAKE_BYTES,
             read_bytes: 0,
             turn_bytes: 0,
         }
@@ -33,7 +36,7 @@ impl<S> Metered<S> {
 
 impl<S: AsyncRead + Unpin> AsyncRead for Metered<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        if self.read_bytes > limits::STRANGER_TUNNEL_BYTES && !self.is_identified.load(Ordering::Relaxed) {
+        if self.read_bytes > self.allowed_bytes && !self.is_identified.load(Ordering::Relaxed) {
             return Poll::Ready(Err(io::ErrorKind::QuotaExceeded.into()));
         }
         // Heartbeats run on the same thread.

@@ -33,6 +33,7 @@ pub use self::listen::{Acceptor, Listener};
 use self::metered::Metered;
 use self::socket::Socket;
 use self::tasks::Tasks;
+use crate::limits;
 
 /// An open tunnel. Dropping it ends it at once, with all its connections.
 pub struct Tunnel {
@@ -52,7 +53,8 @@ pub struct Tunnel {
 
 impl Tunnel {
     /// With `server`, its endpoint accepts connections.
-    fn start(stream: TlsStream<Metered<TcpStream>>, server: Option<ServerConfig>) -> io::Result<Self> {
+    fn start(mut stream: TlsStream<Metered<TcpStream>>, server: Option<ServerConfig>) -> io::Result<Self> {
+        stream.get_mut().0.allowed_bytes = limits::STRANGER_TUNNEL_BYTES;
         let (metered, session) = stream.get_ref();
         let (tcp, is_identified) = (&metered.stream, metered.is_identified.clone());
         let shown = session.peer_certificates().and_then(<[_]>::first).cloned();
