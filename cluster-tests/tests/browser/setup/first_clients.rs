@@ -145,8 +145,5 @@ pub fn add_reset_profile(stage: &Stage) -> Result<()> {
     stage.open("/reset-profiles/new")?;
     stage.fill("Name", "staff")?;
     stage.click("Add")?;
-    // The helpdesk can give a temporary code to someone who reads the user's mailbox.
-    stage.click("Allow these weaker logins")?;
-    stage.click("Add")?;
     stage.see("Public addresses")
 }
