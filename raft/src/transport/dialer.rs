@@ -90,14 +90,11 @@ impl Dialer {
     }
 
     async fn connect(&self, pace: Pace, fallback: &Fallback) -> Result<Arc<dyn Link>, String> {
-        let route = match self.address.is_empty() {
-            true => Route::Back(
-                self.path
-                    .heard()
-                    .seat()
-                    .ok_or("it only dials out, and has not called")?,
-            ),
-            false => fallback.route(),
+        let route = if self.address.is_empty() {
+            let seat = self.path.heard().seat();
+            Route::Back(seat.ok_or("it only dials out, and has not called")?)
+        } else {
+            fallback.route()
         };
         let link = self.network.connect(self.peer, &self.address, pace, route).await;
         link.inspect_err(|_| self.path.heard().note_silence(route))

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
 use quorate_app::{AdminError, Administrator, JoinAs};
-use quorate_core::{JoinTokenId, Level, NodeId, Release, State};
+use quorate_core::{JoinTokenId, Level, LevelRule, NodeId, Release, State};
 use quorate_raft::pki::{self, ClusterCa, PkiError};
 use quorate_raft::{Admission, AdmissionError, Admitted, NodeInfo, NodeKind, Successor};
 use quorate_replica::Published;
@@ -182,8 +182,7 @@ fn knows_level(release: &Release, in_force: Level) -> Result<(), AdmissionError>
 fn may_only_dial_out(is_replica: bool, in_force: Level) -> Result<(), AdmissionError> {
     let why = if !is_replica {
         "only a replica can run without a cluster port; remove cluster.outbound_only"
-    } else if in_force < Level::SIXTH {
-        // Earlier releases accept no tunnels.
+    } else if !in_force.has(LevelRule::OutboundOnlyReplicas) {
         "a replica without a cluster port needs cluster level 6; upgrade all nodes, and run `quorate upgrade finalize`"
     } else {
         return Ok(());

@@ -191,6 +191,8 @@ pub enum LevelRule {
     EnrolmentAtExternalMfa,
     /// Where one phone would be asked without a menu, all are.
     AllPhones,
+    /// Every member accepts tunnels, so a replica can run without a cluster port.
+    OutboundOnlyReplicas,
 }
 
 impl LevelRule {
@@ -252,6 +254,7 @@ impl LevelRule {
             Self::AuditedEvidence => Level::SIXTH,
             Self::EnrolmentAtExternalMfa => Level::SIXTH,
             Self::AllPhones => Level::SIXTH,
+            Self::OutboundOnlyReplicas => Level::SIXTH,
         }
     }
 }
