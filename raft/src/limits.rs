@@ -170,7 +170,7 @@ pub const CONNECT_TIMEOUT_MS: u64 = 2_000;
 pub const RECONNECT_MS: u64 = 100;
 
 /// How long a handshake over UDP is alone before one over TCP starts, in milliseconds, as in Happy Eyeballs (RFC 8305).
-/// TCP takes two round trips more, so UDP also wins between distant sites. A second TCP port waits as long.
+/// TCP takes two round trips more, so UDP also wins between distant sites.
 pub const UDP_HEAD_START_MS: u64 = 250;
 /// The same for a paced replica: QUIC repeats its first packet after three times [`PACED_INITIAL_RTT_MS`].
 pub const PACED_UDP_HEAD_START_MS: u64 = 3_200;

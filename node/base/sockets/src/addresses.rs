@@ -28,23 +28,24 @@ pub fn can_send(local: SocketAddr, remote: SocketAddr) -> bool {
 
 /// Returns the result of the first attempt that succeeds, and cancels the others.
 ///
-/// The next address is tried as soon as an attempt fails, or when the previous one has had a short head start. All
-/// attempts start within `patience`. Each must limit its own time, and be harmless if another one succeeds too.
+/// The next candidate, such as an address or a port, is tried as soon as an attempt fails, or when the previous one has
+/// had a short head start. All attempts start within `patience`. Each must limit its own time, and be harmless if
+/// another one succeeds too.
 ///
 /// # Errors
-/// The error of every address, in their order.
-pub async fn race<T, E, F: Future<Output = Result<T, E>>>(
-    addresses: &[SocketAddr],
+/// The error of every candidate, in their order.
+pub async fn race<C: Copy, T, E, F: Future<Output = Result<T, E>>>(
+    candidates: &[C],
     patience: Duration,
-    mut attempt: impl FnMut(SocketAddr) -> F,
-) -> Result<T, Vec<(SocketAddr, E)>> {
-    let count = u32::try_from(addresses.len()).unwrap_or(u32::MAX);
+    mut attempt: impl FnMut(C) -> F,
+) -> Result<T, Vec<(C, E)>> {
+    let count = u32::try_from(candidates.len()).unwrap_or(u32::MAX);
     let head_start = HEAD_START.min(patience / count.max(1));
     let (mut running, mut failures) = (FuturesUnordered::new(), Vec::new());
     let mut started = 0;
-    while failures.len() < addresses.len() {
-        if let Some(address) = addresses.get(started) {
-            running.push(numbered(started, attempt(*address)));
+    while failures.len() < candidates.len() {
+        if let Some(candidate) = candidates.get(started) {
+            running.push(numbered(started, attempt(*candidate)));
             started += 1;
         }
         tokio::select! {
@@ -53,12 +54,12 @@ pub async fn race<T, E, F: Future<Output = Result<T, E>>>(
                 Ok(connection) => return Ok(connection),
                 Err(error) => failures.push((place, error)),
             },
-            () = sleep(head_start), if started < addresses.len() => {}
+            () = sleep(head_start), if started < candidates.len() => {}
         }
     }
     failures.sort_by_key(|(place, _)| *place);
     Err(Vec::from_iter(
-        failures.into_iter().map(|(place, error)| (addresses[place], error)),
+        failures.into_iter().map(|(place, error)| (candidates[place], error)),
     ))
 }
 

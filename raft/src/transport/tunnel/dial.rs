@@ -10,7 +10,7 @@ use quinn::ServerConfig;
 use quorate_outbound::{host_and_port, plain, reach_node};
 use rustls_pki_types::ServerName;
 use tokio::net::{TcpSocket, TcpStream};
-use tokio::time::{Instant, sleep, sleep_until, timeout};
+use tokio::time::{Instant, sleep_until, timeout};
 use tokio_rustls::TlsConnector;
 
 use super::metered::Metered;
@@ -67,32 +67,13 @@ impl TunnelDialer {
                 is_refused: false,
             });
         };
-        let first = self.open_at(host, port, patience);
-        let Some(second_port) = self.settings.second_port.filter(|second| *second != port) else {
-            return first.await;
-        };
-        let second = async {
-            sleep(Duration::from_millis(limits::UDP_HEAD_START_MS)).await;
-            self.open_at(host, second_port, patience).await
-        };
-        tokio::pin!(first, second);
-        let (first, second) = tokio::select! {
-            opened = &mut first => match opened {
-                Ok(tunnel) => return Ok(tunnel),
-                Err(error) => (Err(error), second.await),
-            },
-            opened = &mut second => match opened {
-                Ok(tunnel) => return Ok(tunnel),
-                Err(error) => (first.await, Err(error)),
-            },
-        };
-        match (first, second) {
-            (Ok(tunnel), _) | (_, Ok(tunnel)) => Ok(tunnel),
-            (Err(first), Err(second)) => Err(OpenError {
-                tried: format!("{first}; {second}"),
-                is_refused: first.is_refused && second.is_refused,
-            }),
-        }
+        let mut ports = vec![port];
+        ports.extend(self.settings.second_port.filter(|second| *second != port));
+        let opened = quorate_sockets::race(&ports, patience, |port| self.open_at(host, port, patience)).await;
+        opened.map_err(|failures| OpenError {
+            is_refused: failures.iter().all(|(_, error)| error.is_refused),
+            tried: Vec::from_iter(failures.into_iter().map(|(_, error)| error.tried)).join("; "),
+        })
     }
 
     async fn open_at(&self, host: &str, port: u16, patience: Duration) -> Result<Tunnel, OpenError> {
