@@ -26,8 +26,8 @@ use crate::{NodeInfo, limits};
 type Changes = ChangeMembers<u64, EngineNode>;
 
 /// Why a node needs an address.
-pub const ONLY_REPLICAS_DIAL_OUT: &str = "only a replica can run without a cluster port, and only from cluster level 6; remove cluster.outbound_only from \
-     this node's configuration";
+pub const ONLY_REPLICAS_DIAL_OUT: &str = "only a replica can run without a cluster port, and only from cluster \
+     level 6; remove cluster.outbound_only from this node's configuration";
 
 /// Has the leader make a change; works on any node.
 ///

@@ -208,8 +208,8 @@ pub enum JoinError {
     },
     /// The cluster does not reach this machine.
     #[error(
-        "the cluster cannot reach this machine at {address}: {problem}\nCheck cluster.advertise and cluster.listen, open \
-         {port} to this machine, then run the same command again. A replica needs no open port if it has \
+        "the cluster cannot reach this machine at {address}: {problem}\nCheck cluster.advertise and cluster.listen, \
+         open {port} to this machine, then run the same command again. A replica needs no open port if it has \
          cluster.outbound_only"
     )]
     NoCallback {

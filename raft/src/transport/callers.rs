@@ -69,13 +69,15 @@ enum Claim {
 fn claim(shared: &Shared, caller: Caller) -> Claim {
     let read = |heard: &Heard| {
         let probe = heard.latest()?;
-        let details = probe.details.as_ref();
-        let named = details.map(|details| details.connections.get(&shared.id).copied());
-        Some(match named {
-            _ if probe.names(shared.id, caller.connection) => Claim::Own,
-            _ if heard.reachable().is_none() => Claim::Silent,
-            Some(Some(_)) => Claim::Disowned,
-            Some(None) => Claim::Pending,
+        if probe.names(shared.id, caller.connection) {
+            return Some(Claim::Own);
+        }
+        if heard.reachable().is_none() {
+            return Some(Claim::Silent);
+        }
+        Some(match &probe.details {
+            Some(details) if details.connections.contains_key(&shared.id) => Claim::Disowned,
+            Some(_) => Claim::Pending,
             None => Claim::Own,
         })
     };
