@@ -177,6 +177,14 @@ pub struct WayStep {
     pub fix: Option<WayFix>,
 }
 
+impl WayStep {
+    /// Whether the step is the choice of an invited user's first password.
+    #[must_use]
+    pub fn chooses_password(&self) -> bool {
+        self.action == WayAction::Reset && self.at.is_none()
+    }
+}
+
 /// What an intruder does in one step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]

@@ -1,7 +1,7 @@
 //! `quorate policy weakest`, and the warnings about changes that make it easier to log in as someone else.
 
 use clap::Args;
-use quorate_api::{Role, WayAction, WayCause, WayFix, WayIn, WaysIn, WaysInQuery, endpoints};
+use quorate_api::{Role, WayCause, WayFix, WayIn, WayStep, WaysIn, WaysInQuery, endpoints};
 use quorate_message::{counted, utc};
 
 use crate::{
@@ -89,10 +89,7 @@ fn cause_text(cause: &WayCause) -> String {
         };
         lines.push(format!("    at {}{rest}", names.join(", ")));
     }
-    let is_invited = way
-        .steps
-        .iter()
-        .any(|it| it.action == WayAction::Reset && it.at.is_none());
+    let is_invited = way.steps.iter().any(WayStep::chooses_password);
     match &way.fix {
         Some(fix) => lines.push(format!("    Fix: {}\n      {}", fix.advice, fix.command)),
         None if is_invited => lines.push("    This ends when the invited user has chosen a password.".to_owned()),

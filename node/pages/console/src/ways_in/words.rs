@@ -41,7 +41,7 @@ pub(crate) fn step(step: &WayStep) -> Text {
     let action = match step.action {
         WayAction::LogIn => t("Log in to {name}"),
         WayAction::Enrol => t("Enrol a factor at {name}"),
-        WayAction::Reset if chooses_password(step) => t("Choose the first password"),
+        WayAction::Reset if step.chooses_password() => t("Choose the first password"),
         WayAction::Reset => t("Reset the password at {name}"),
         WayAction::GiveTemporaryCode => t("Issue a temporary code"),
         WayAction::Invite if step.fix.is_none() => t("Wait for an emailed invitation"),
@@ -58,11 +58,6 @@ pub(crate) fn step(step: &WayStep) -> Text {
             .with("network", Text::list(source)),
         true => action,
     }
-}
-
-/// Whether the step is the choice of an invited user's first password.
-pub(crate) fn chooses_password(step: &WayStep) -> bool {
-    step.action == WayAction::Reset && step.at.is_none()
 }
 
 /// In a preview, an object that does not exist yet has only its ID.

@@ -114,7 +114,7 @@ fn fixes(way: &WayIn) -> Html {
     let mut fixes = Vec::from_iter(way.steps.iter().filter_map(|step| step.fix.as_ref()));
     fixes.dedup();
     match fixes.is_empty() {
-        true if way.steps.iter().any(words::chooses_password) => {
+        true if way.steps.iter().any(|step| step.chooses_password()) => {
             t("This ends when the invited user has chosen a password.").within("muted")
         }
         true if way.single_factor => t("No fix was found. Review the settings of each step.").within("muted"),
