@@ -87,7 +87,11 @@ mod tests {
         };
         assert!(read_all(&mut flood).now_or_never().is_none());
         assert!(flood.read_bytes < 2 * limits::TUNNEL_TURN_BYTES);
-        assert!(read_all(&mut flood).await.is_err());
+        for limit in [limits::TUNNEL_HANDSHAKE_BYTES, limits::STRANGER_TUNNEL_BYTES] {
+            assert!(read_all(&mut flood).await.is_err());
+            assert!((limit..=limit + 1_000).contains(&flood.read_bytes));
+            flood.allowed_bytes = limits::STRANGER_TUNNEL_BYTES;
+        }
         flood.is_identified.store(true, Ordering::Relaxed);
         assert!(read_all(&mut flood).await.is_ok());
     }

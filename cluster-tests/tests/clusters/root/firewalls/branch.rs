@@ -1,7 +1,8 @@
 //! A replica with no open port, behind NAT or a proxy.
 
-use std::fs;
+use std::fs::{self, Permissions};
 use std::net::{SocketAddr, TcpStream};
+use std::os::unix::fs::PermissionsExt;
 
 use anyhow::{Result, ensure};
 use cluster_tests::process::{self, Background, copy_folder};
@@ -51,6 +52,31 @@ fn a_replica_behind_nat_keeps_its_seat_through_new_addresses_leaders_and_a_clone
     Ok(())
 }
 
+#[test]
+fn a_replica_gives_up_its_port_and_is_promoted_when_it_has_one_again() -> Result<()> {
+    const BRANCH: usize = 2;
+    let network = Network::build(3)?;
+    with_machines(&network, 2, |cluster| {
+        cluster.nodes[0].cli("settings sites --local-reads")?;
+        cluster.join_prepared(prepare(&network, cluster, BRANCH, "")?, &["--replica"])?;
+        cluster.until_role(BRANCH, &["replica"])?;
+        let restart_with = |cluster: &mut Cluster, lines: &str| {
+            cluster.nodes[BRANCH].stop()?;
+            cluster.nodes[BRANCH].cluster_lines = lines.to_owned();
+            cluster.nodes[BRANCH].write_config()?;
+            cluster.restart(BRANCH)?;
+            serves(cluster, BRANCH)
+        };
+        restart_with(cluster, OUTBOUND_ONLY)?;
+        cluster.nodes[0].cli("status")?.must_have(["(outbound only)"])?;
+
+        restart_with(cluster, "")?;
+        wait::until_ok("the promotion", limits::VOTER, || cluster.nodes[0].cli("promote n3"))?;
+        cluster.until_voter(BRANCH)
+    });
+    Ok(())
+}
+
 fn a_clone_stops(network: &Network, cluster: &mut Cluster, original: usize) -> Result<()> {
     let mut clone = prepare(network, cluster, original + 1, OUTBOUND_ONLY)?;
     clone.name.clone_from(&cluster.nodes[original].name);
@@ -68,7 +94,7 @@ fn a_clone_stops(network: &Network, cluster: &mut Cluster, original: usize) -> R
 }
 
 #[test]
-fn a_replica_joins_through_squid_at_a_port_that_ssl_ports_lists() -> Result<()> {
+fn a_replica_joins_through_squid_with_a_password_at_a_port_that_ssl_ports_lists() -> Result<()> {
     const BRANCH: usize = 1;
     const PROXY: usize = 2;
     let network = Network::build(3)?;
@@ -86,19 +112,20 @@ fn a_replica_joins_through_squid_at_a_port_that_ssl_ports_lists() -> Result<()> 
         let proxy = SocketAddr::new(Network::address(PROXY), 3128);
         let _squid = start_squid(&network, cluster, PROXY, second_port)?;
         wait::until_ok("Squid to listen", limits::READY, || Ok(TcpStream::connect(proxy)?))?;
-        let mut node = prepare(
-            &network,
-            cluster,
-            BRANCH,
-            &format!("{OUTBOUND_ONLY}proxy = \"{proxy}\"\n"),
-        )?;
+        let password = cluster.folder().join("proxy.password");
+        fs::write(&password, "wrong\n")?;
+        fs::set_permissions(&password, Permissions::from_mode(0o600))?;
+        let lines = format!("{OUTBOUND_ONLY}proxy = \"branch@{proxy}\"\nproxy_password_file = {password:?}\n");
+        let mut node = prepare(&network, cluster, BRANCH, &lines)?;
         let (address, token) = (cluster.nodes[0].cluster, cluster.join_token(0)?);
-        let said = node.try_quorate(&["join", &address.to_string(), "--token", &token, "--replica"])?;
-        let tried = format!("TCP port {} through the proxy {proxy}", address.port());
-        process::words(&said).must_have([&tried[..], "403"])?;
-
+        let join = ["join", &address.to_string(), "--token", &token, "--replica"];
+        let tried = format!("TCP port {} through the proxy", address.port());
+        process::words(&node.try_quorate(&join)?).must_have([&tried[..], "403"])?;
         node.cluster_lines.push_str(&second);
         node.write_config()?;
+        process::words(&node.try_quorate(&join)?).must_have(["407"])?;
+
+        fs::write(&password, "secret\n")?;
         cluster.join_prepared(node, &["--replica"])?;
         cluster.until_role(BRANCH, &["replica"])?;
         cluster.accepts(BRANCH, &mut users[0])?;
@@ -108,11 +135,12 @@ fn a_replica_joins_through_squid_at_a_port_that_ssl_ports_lists() -> Result<()> 
     Ok(())
 }
 
-/// Starts Squid with Debian's settings, and the two lines that the manual adds.
+/// Starts Squid with Debian's settings, the manual's line, and the password `secret` for the user `branch`.
 fn start_squid(network: &Network, cluster: &Cluster, at: usize, port: u16) -> Result<Background> {
     let file = cluster.folder().join("squid.conf");
     let lines = format!(
-        "acl SSL_ports port {port}\nacl branches src 10.77.0.0/16\n{}\n\
+        "auth_param basic program /usr/bin/sed -u -e s/^branch.secret$/OK/ -e /^OK$/!s/.*/ERR/\n\
+         acl SSL_ports port {port}\nacl branches proxy_auth REQUIRED\n{}\n\
          pid_filename none\naccess_log none\ncache_log /dev/null\npinger_enable off\nvisible_hostname proxy\n\
          dns_nameservers 127.0.0.1\nshutdown_lifetime 0 seconds\n",
         fs::read_to_string("/etc/squid/squid.conf")?
