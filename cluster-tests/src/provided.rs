@@ -56,6 +56,11 @@ pub fn axe() -> Result<PathBuf> {
     )
 }
 
+/// A script that runs the build for arm64 under qemu-user.
+pub fn arm64() -> Result<PathBuf> {
+    find("arm64/quorate", "the program that ops/dev/test-arm64 builds")
+}
+
 /// The file at this path below `target`.
 pub(crate) fn find(path: &str, what: &str) -> Result<PathBuf> {
     let file = repository("target").join(path);

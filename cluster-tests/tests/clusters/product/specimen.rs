@@ -6,7 +6,7 @@
 use std::{
     fs,
     net::{IpAddr, Ipv4Addr},
-    path::Path,
+    path::{Path, PathBuf},
     process::Command,
 };
 
@@ -168,32 +168,34 @@ fn holds(expected: &Value, found: &Value) -> bool {
 
 #[test]
 fn what_release_0_1_has_stored_opens_works_and_restores() -> Result<()> {
-    opens_works_and_restores(released::V0_1)
+    opens_works_and_restores(released::V0_1, None)
 }
 
 #[test]
 fn what_release_0_2_has_stored_opens_works_and_restores() -> Result<()> {
-    opens_works_and_restores(released::V0_2)
+    opens_works_and_restores(released::V0_2, None)
 }
 
 #[test]
 fn what_release_0_3_has_stored_opens_works_and_restores() -> Result<()> {
-    opens_works_and_restores(released::V0_3)
+    opens_works_and_restores(released::V0_3, None)
 }
 
 #[test]
 fn what_release_0_4_has_stored_opens_works_and_restores() -> Result<()> {
-    opens_works_and_restores(released::V0_4)
+    opens_works_and_restores(released::V0_4, None)
 }
 
 #[test]
 fn what_release_0_5_has_stored_opens_works_and_restores() -> Result<()> {
-    opens_works_and_restores(released::V0_5)
+    opens_works_and_restores(released::V0_5, None)
 }
 
-fn opens_works_and_restores(release: Release) -> Result<()> {
+/// With `program` in place of this build, if one is given.
+pub fn opens_works_and_restores(release: Release, program: Option<PathBuf>) -> Result<()> {
     let specimen = Specimen::unpack(release)?;
     let mut node = specimen.node("old", specimen.folder.path())?;
+    node.program.clone_from(&program);
     node.start_and_wait()?;
     wait::for_command("unconfirmed changes to be reverted", limits::READY, || {
         let pending = node.json(&["pending", "list", "--json"])?;
@@ -231,6 +233,7 @@ fn opens_works_and_restores(release: Release) -> Result<()> {
         }
     }
     let mut node = specimen.node("new", &files)?;
+    node.program = program;
     let backup = specimen.folder.path().join("quorate.backup");
     node.quorate(&["restore", &backup.display().to_string()])?;
     node.start_and_wait()?;

@@ -176,7 +176,7 @@ fn flush(measured: io::Result<Duration>, heartbeat_ms: u64) -> Finding {
 fn time_service(processes: &Path) -> Finding {
     let entries = fs::read_dir(processes).into_iter().flatten().flatten();
     let mut names = entries.filter_map(|entry| fs::read_to_string(entry.path().join("comm")).ok());
-    let advice = "apt install chrony (in a container: on its host)";
+    let advice = "install and start chrony (in a container: on its host)";
     match names.find(|name| TIME_SERVICES.contains(&name.trim())) {
         Some(name) => good(checks::CLOCK, format!("a time service is running ({})", name.trim())),
         None => warning(checks::CLOCK, "no time service is running", advice),
