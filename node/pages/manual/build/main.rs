@@ -19,7 +19,13 @@ use crate::markdown::Rendered;
 const SOURCES: [&str; 4] = ["docs/guide", "docs/reference", "SECURITY.md", "CHANGELOG.md"];
 
 /// Headings that changed after a release: the page, the released anchor, and the current one. Both anchors work.
-const RENAMED: [(&str, &str, &str); 6] = [
+const RENAMED: [(&str, &str, &str); 8] = [
+    ("docs/guide/install/install.md", "1-build", "build-the-packages"),
+    (
+        "docs/guide/install/install.md",
+        "build-an-optimised-package",
+        "build-the-packages",
+    ),
     ("CHANGELOG.md", "050-unreleased", "050"),
     ("CHANGELOG.md", "040-unreleased", "040"),
     (
