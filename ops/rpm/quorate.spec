@@ -12,11 +12,12 @@ applications, over RADIUS and HTTPS. Its nodes replicate everything among
 themselves and need no database.
 
 %install
-cp -a "%{staged}/usr" %{buildroot}
+cp -a "%{staged}/etc" "%{staged}/usr" %{buildroot}
 cp -a "%{staged}/lib/systemd" %{buildroot}/usr/lib
 mv %{buildroot}/usr/share/zsh/vendor-completions %{buildroot}/usr/share/zsh/site-functions
 
 %files
+%config(noreplace) /etc/needrestart/conf.d/quorate.conf
 /usr/bin/quorate
 /usr/lib/sysctl.d/*
 /usr/lib/systemd/system/*
