@@ -243,8 +243,7 @@ impl<'a> Pipeline<'a> {
         if let Ok(Ok(last)) = &answer {
             self.has_succeeded = true;
             self.acknowledged = last.as_ref().map(|at| at.index);
-            // It shrinks slowly, because requests that share a slow line are answered in bursts.
-            *self.patience = (2 * self.oldest_since.elapsed()).max(*self.patience * 3 / 4);
+            *self.patience = patience_after(*self.patience, self.oldest_since.elapsed(), bytes);
             if bytes > 0 {
                 self.last_active = Instant::now();
                 self.is_resting = *self.peer.node.log_gauges.committed.lock() >= last.as_ref().map(stored_log_id);
@@ -266,8 +265,31 @@ impl<'a> Pipeline<'a> {
     }
 }
 
+/// The patience after a request with so many bytes of entries was answered in the time `took`.
+fn patience_after(patience: Duration, took: Duration, bytes: usize) -> Duration {
+    // Each new attempt begins with empty requests. Their quick answers must not take back the time that it was given.
+    if bytes == 0 {
+        return patience.max(2 * took);
+    }
+    // It shrinks slowly, because requests that share a slow line are answered in bursts.
+    (patience * 3 / 4).max(2 * took)
+}
+
 /// Completes at that time, or at once with none.
 async fn at(time: Option<Instant>) -> Option<()> {
     sleep_until(time?).await;
     Some(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_quick_entries_shorten_the_patience() {
+        let (long, quick) = (Duration::from_secs(8), Duration::from_millis(300));
+        let after_twenty = |bytes| (0..20).fold(long, |patience, _| patience_after(patience, quick, bytes));
+        assert_eq!(after_twenty(0), long);
+        assert_eq!(after_twenty(100), 2 * quick);
+    }
 }
