@@ -148,5 +148,5 @@ def program() -> Path:
     """The program under test: $QUORATE_BIN, or a new build."""
     if chosen := os.environ.get("QUORATE_BIN"):
         return Path(chosen)
-    subprocess.run(["cargo", "build", "--locked", "--profile", "quick", "--bin", "quorate"], cwd=REPOSITORY, check=True)
-    return REPOSITORY / os.environ.get("CARGO_TARGET_DIR", "target") / "quick/quorate"
+    subprocess.run(["cargo", "build", "--locked", "--bin", "quorate"], cwd=REPOSITORY, check=True)
+    return REPOSITORY / os.environ.get("CARGO_TARGET_DIR", "target") / "debug/quorate"

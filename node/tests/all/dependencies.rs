@@ -49,19 +49,28 @@ fn banned_crates_are_not_built() {
 /// Otherwise `cargo build --release -p bench` would compile the dependency again, and everything that depends on it.
 #[test]
 fn bench_and_quorate_build_their_dependencies_alike() {
-    assert_built_alike("-p quorate", "-p bench", "normal");
+    assert_built_alike("-p quorate -e normal", "-p bench -e normal");
 }
 
-/// Otherwise `ops/test` would compile it again between `cargo test` and the other tests.
+/// Otherwise `cargo test` would compile it again after the demo.
+#[test]
+fn the_two_commands_of_the_readme_build_their_dependencies_alike() {
+    let readme = fs::read_to_string(repository("README.md")).expect("the README");
+    let command = readme.lines().find_map(|line| line.strip_prefix("cargo run"));
+    let (options, _) = command.and_then(|it| it.split_once(" -- ")).expect("the demo");
+    assert_built_alike(&format!("{options} -e normal"), "-e normal,dev");
+}
+
+/// Otherwise `ops/test` would compile it again for each choice of tests.
 #[test]
 fn cargo_test_and_the_whole_workspace_build_their_dependencies_alike() {
-    assert_built_alike("", "--workspace", "normal,dev");
+    assert_built_alike("-e normal,dev", "--workspace -e normal,dev");
 }
 
 /// Otherwise a feature that only a tool needs would be in the program that `cargo build` makes.
 #[test]
 fn the_default_members_add_no_feature_to_the_program() {
-    assert_built_alike("", "-p quorate", "normal");
+    assert_built_alike("-e normal", "-p quorate -e normal");
 }
 
 #[test]
@@ -154,11 +163,11 @@ fn packages() -> Vec<Value> {
     metadata["packages"].as_array().expect("packages").clone()
 }
 
-/// Fails if a package has other features in one of these two selections of packages than in the other.
-fn assert_built_alike(one: &str, other: &str, edges: &str) {
+/// Fails if a dependency has other features with one of these two sets of options for `cargo tree` than with the other.
+fn assert_built_alike(one: &str, other: &str) {
     // Macros and build scripts have features of their own: compare without them, and then with them.
-    for edges in [format!("{edges},no-proc-macro"), format!("{edges},build")] {
-        let (first, second) = (features(one, &edges), features(other, &edges));
+    for edges in ["no-proc-macro", "build"] {
+        let (first, second) = (features(one, edges), features(other, edges));
         let different = Vec::from_iter(second.iter().filter_map(|(package, in_second)| {
             let in_first = first.get(package).filter(|in_first| *in_first != in_second)?;
             Some(format!(
@@ -167,21 +176,24 @@ fn assert_built_alike(one: &str, other: &str, edges: &str) {
         }));
         assert!(
             different.is_empty(),
-            "add what enables these features to node/base/features/Cargo.toml, or to the dev-dependencies of \
-             node/Cargo.toml if only tests need them:\n{}",
+            "add what enables these features to node/base/features/Cargo.toml, or to the dev-dependencies and \
+             `shared-build` of node/Cargo.toml if only tests need them:\n{}",
             different.join("\n")
         );
     }
 }
 
-/// The packages that a build of this selection reaches by these kinds of edges, each with the lists of features that it
+/// The dependencies that a build of this selection reaches by these kinds of edges, each with the lists of features that it
 /// is compiled with.
 fn features(selection: &str, edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     // Without a target, `cargo tree` merges what is compiled for macros with what is compiled for the program.
     let options = format!("{selection} -e {edges} --target {TARGET}");
     let tree = cargo(&format!("tree {options} --prefix=none --format={{p}}|{{f}}"));
     let mut found = BTreeMap::<String, BTreeSet<String>>::new();
-    for line in tree.lines().filter(|line| !line.is_empty()) {
+    for line in tree
+        .lines()
+        .filter(|line| !line.is_empty() && !line.starts_with("quorate v"))
+    {
         let (package, features) = line.trim_end_matches(" (*)").split_once('|').expect("the format above");
         found.entry(package.to_owned()).or_default().insert(features.to_owned());
     }
