@@ -14,6 +14,7 @@ use crate::{
         World,
         time::{leap, turn_back},
     },
+    share_of,
 };
 
 /// The codes that were accepted, each of which must be new.
@@ -193,7 +194,7 @@ fn clocks_that_are_set_back_revive_no_ticket_or_expired_join_token() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 100, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(100)))]
 
     /// No code is accepted twice, nothing lasts longer than it may, and the image still round-trips.
     #[test]

@@ -14,6 +14,7 @@ use crate::{
     properties::{FIRST_ACCEPT, founded, run},
     random::seeded_bytes,
     script::last_login,
+    share_of,
 };
 
 /// What was proven when a device was trusted, and by which user.
@@ -140,7 +141,7 @@ fn seen(bytes: &[u8]) -> Model {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(300)))]
 
     #[test]
     fn a_device_stands_for_codes_that_its_user_has_proven_and_only_as_long_as_that_says_something(

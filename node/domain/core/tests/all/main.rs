@@ -44,3 +44,11 @@ mod second_factor;
 mod spare_codes;
 mod waivers;
 mod weakest;
+
+/// How many of a search's seeds or cases to try. The build of `cargo test` is slow, so only `ops/test` tries them all.
+fn share_of(all: u32) -> u32 {
+    match std::env::var_os("QUORATE_ALL_SEEDS") {
+        Some(_) => all,
+        None => all / 10,
+    }
+}

@@ -14,6 +14,7 @@ use crate::{
     properties::populated,
     random::{self, Dice},
     script::{START_MS, World, last_entry},
+    share_of,
 };
 
 /// Every object whose changes can be pending, by name, with everything that an administrator can see and a login is
@@ -206,7 +207,7 @@ impl Model {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(300)))]
 
     /// Whatever is changed, confirmed and taken back, in any order: taking a change back restores what was there before
     /// it, and a node that reads the state from its image takes back the same.

@@ -15,6 +15,7 @@ use quorate_core::{
 use crate::{
     random::{Dice, seeded_bytes},
     script::{World, devices, enrolling, last_login, words},
+    share_of,
 };
 
 const STATIONS: [Option<&str>; 4] = [None, Some("10.1.2.3"), Some("203.0.113.9"), Some("aa-bb-cc")];
@@ -281,7 +282,7 @@ fn run(bytes: &[u8]) -> (Vec<String>, usize, usize) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 500, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(500)))]
 
     #[test]
     fn only_what_the_plan_wants_is_asked_and_all_of_it(bytes in vec(any::<u8>(), 0..400)) {

@@ -20,6 +20,7 @@ use crate::{
     random::{self, Dice},
     samples,
     script::{START_MS, World, last_login},
+    share_of,
 };
 
 pub const FIRST_ACCEPT: Outcome = Outcome::Verdict {
@@ -66,12 +67,8 @@ static SAMPLE_COMMANDS: LazyLock<Vec<Vec<u8>>> = LazyLock::new(|| {
     commands.map(|command| command.to_bytes()).collect()
 });
 
-fn cases() -> u32 {
-    std::env::var("PROPTEST_CASES").map_or(300, |cases| cases.parse().unwrap())
-}
-
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(cases()))]
+    #![proptest_config(ProptestConfig::with_cases(share_of(300)))]
 
     #[test]
     fn no_bytes_panic(bytes in vec(any::<u8>(), 0..300)) {
@@ -200,7 +197,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(300)))]
 
     /// Of all codes that were sent to a token, only the newest is accepted, and only once. A request has one message,
     /// whoever repeats it. Each message has its audit record and is within the limits.
@@ -316,7 +313,7 @@ fn random_commands_reach_every_kind_of_outcome() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(300)))]
 
     /// Whatever is proposed, in any order: an accept has proven every factor of the plan that the state yields at that
     /// time, and nothing is accepted that the plan refuses, above all from a blocked network.

@@ -4,6 +4,7 @@ use proptest::{collection::vec, prelude::*};
 use quorate_core::{Enrolment, Level, Standing};
 
 use crate::script::World;
+use crate::share_of;
 
 /// The tokens in use: an authenticator whose clock is off by some seconds, and devices and written codes that run out.
 const TOKENS: [&str; 5] = ["phone", "fob", "key", "sheet", "visitor"];
@@ -73,7 +74,7 @@ impl Scenario {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig::with_cases(share_of(200)))]
 
     #[test]
     fn no_code_that_was_used_since_the_backup_is_good_again(

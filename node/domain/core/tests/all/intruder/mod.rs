@@ -54,11 +54,11 @@ use quorate_core::{ClientId, Level, Strength};
 use strum::IntoEnumIterator;
 
 use self::{actions::Intruder, coverage::Coverage, doors::Door, site::Site};
-use crate::script::words::id;
+use crate::{script::words::id, share_of};
 
 #[test]
 fn an_intruder_reaches_what_is_listed_and_nothing_else() {
-    search(100);
+    search(share_of(100).into());
 }
 
 mod extended {
