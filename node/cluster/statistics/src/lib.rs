@@ -29,4 +29,4 @@ mod tests;
 pub use examine::{Examiner, INCONCLUSIVE, examine};
 pub use follower::Follower;
 pub use statistics::Statistics;
-pub use store::Unusable;
+pub use store::{Unusable, allocate_unused_tables};

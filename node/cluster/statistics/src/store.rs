@@ -506,6 +506,18 @@ impl<'a> Change<'a> {
     }
 }
 
+/// Has sled allocate the 20 MB of tables for its metrics, which are turned off. They cost nothing while their pages stay
+/// untouched, but mimalloc clears them unless they lie in memory that was never used. A new thread gets such memory, as
+/// long as the process has freed little, so call this first.
+pub fn allocate_unused_tables() {
+    // Without metrics, this prints nothing. It is the only way to reach the tables without opening a store.
+    let allocate = || drop(sled::Config::new().print_profile_on_drop(true));
+    // Without a thread, the first store allocates them.
+    if let Ok(thread) = std::thread::Builder::new().spawn(allocate) {
+        let _ = thread.join();
+    }
+}
+
 /// Waits for the former user of the files: sled's threads keep their lock for a moment after a database is dropped.
 pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
     if let Ok(file) = File::open(dir.join("db")) {

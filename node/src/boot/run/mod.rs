@@ -66,6 +66,7 @@ pub async fn run(
     stop: impl Future<Output = ()> + Send,
     ready: impl FnOnce(Ready) + Send,
 ) -> Result<(), BootError> {
+    quorate_statistics::allocate_unused_tables();
     let mut stop = pin!(stop);
     let mut node = tokio::select! {
         () = &mut stop => return Ok(()),
