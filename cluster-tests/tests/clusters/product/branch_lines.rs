@@ -130,6 +130,8 @@ mod extended {
     use super::*;
 
     const LOGINS: usize = 150;
+    /// The time that guarantee 25 gives the nodes to notice a bad link.
+    const FIRST_MINUTE: Duration = Duration::from_secs(60);
 
     const BLACK_HOLE: Conditions = Conditions {
         loss_percent: 0,
@@ -166,8 +168,9 @@ mod extended {
         ))?;
         other.api().until_allowed(&name)?;
         cluster.relay()?.set_around(site, MEMBERS, conditions);
-        // An entry that needs full packets.
-        wait::until_ok("an import", limits::READY, || users::import(&other.api(), "late", 60))?;
+        // An entry that needs full packets. If the leader's line drops them, each other voter has to lose a request
+        // before they elect another.
+        wait::until_ok("an import", FIRST_MINUTE, || users::import(&other.api(), "late", 60))?;
         let (first, later) = users.split_at_mut(60);
         let mut isolated = None;
         let mut watch = |cluster: &Cluster, second: isize| {
