@@ -7,7 +7,7 @@
 //! one constant address for each other node. Datagrams of non-members (a joining node uses another port) pass
 //! unchanged.
 //!
-//! A relay passes either UDP or [TCP](tcp). With `QUORATE_TEST_TCP` set, every cluster on loopback gets one for TCP.
+//! A relay passes either UDP or TCP. With `QUORATE_TEST_TCP` set, every cluster on loopback gets one for TCP.
 //!
 //! One thread, one event loop. Random decisions come from a seed, but the order of datagrams depends on the kernel's
 //! scheduler, so a run cannot be repeated exactly.

@@ -55,7 +55,7 @@ impl StaffPool {
     /// The same for an export. It gets a thread of its own, so that it delays no other page.
     ///
     /// # Errors
-    /// It has had no turn within [`limits::EXPORT_WAIT`], or has panicked.
+    /// It has had no turn within `limits::EXPORT_WAIT`, or has panicked.
     pub async fn export<E: Send + 'static>(
         &self,
         user: UserId,

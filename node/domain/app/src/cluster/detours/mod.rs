@@ -1,7 +1,7 @@
 //! Detours: a node that alone cannot reach a directory, an upstream or a message gateway lets a peer do that work.
 //!
 //! A request that is slow or fails makes its route suspect. The node then probes the route, has its peers probe theirs,
-//! and [chooses](choice). Probes carry no user's password and wait in no queue of requests, so load alone starts no
+//! and chooses (`choice`). Probes carry no user's password and wait in no queue of requests, so load alone starts no
 //! detour. The choice is made before a request is sent, and only the outside request is passed on: the node that
 //! received a login still evaluates it.
 //!
