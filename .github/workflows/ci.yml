@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: ${{ runner.temp }}/bin/micromamba
@@ -52,7 +52,7 @@ jobs:
             --volume "$PWD:/quorate" \
             --volume "$RUNNER_TEMP/bin/micromamba:/usr/local/bin/micromamba:ro" \
             --volume "$(dirname "$(command -v node)")/..:/opt/node:ro" \
-            rust:1.95-bookworm sleep infinity
+            rust:1.100-bookworm sleep infinity
           docker exec debian ln -s /opt/node/bin/node /opt/node/bin/npm /usr/local/bin
           docker exec debian git config --global --add safe.directory '*'
           docker exec debian rustup component add clippy rustfmt

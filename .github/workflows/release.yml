@@ -31,7 +31,7 @@ jobs:
         run: |
           docker run --detach --name debian --privileged --init --workdir /quorate \
             --volume "$PWD:/quorate" --volume /var/lib/containers \
-            rust:1.95-bookworm sleep infinity
+            rust:1.100-bookworm sleep infinity
           docker exec debian git config --global --add safe.directory '*'
           docker exec debian rustup component add llvm-tools
           docker exec debian rustup target add x86_64-pc-windows-gnu

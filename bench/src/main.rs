@@ -52,6 +52,7 @@ use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 use clap::{Parser, Subcommand};
+use quorate_features as _;
 
 /// Measure Quorate on this machine
 #[derive(Parser)]

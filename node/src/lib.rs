@@ -8,3 +8,4 @@ mod cli;
 mod config;
 
 pub use cli::main;
+use quorate_features as _;

@@ -102,8 +102,10 @@ pub fn encode_payload(payload: &EnginePayload) -> Bytes {
         EntryPayload::Blank => Bytes::from_static(&[BLANK]),
         EntryPayload::Normal(batch) => batch.encoded.clone(),
         EntryPayload::Membership(membership) => {
-            let bytes = postcard::to_extend(&WireMembership::of(membership), vec![MEMBERSHIP]);
-            Bytes::from(bytes.expect("invariant: a membership serializes"))
+            let mut bytes = vec![MEMBERSHIP];
+            postcard::to_extend(&WireMembership::of(membership), &mut bytes)
+                .expect("invariant: a membership serializes");
+            Bytes::from(bytes)
         }
     }
 }
@@ -149,7 +151,7 @@ impl WireMembership {
 /// carry.
 pub fn encode_stored_membership(stored: &EngineMembership) -> Vec<u8> {
     let at = stored.log_id().as_ref().map(stored_log_id);
-    postcard::to_stdvec(&(at, WireMembership::of(stored.membership()))).expect("invariant: a membership serializes")
+    postcard::to_vec(&(at, WireMembership::of(stored.membership()))).expect("invariant: a membership serializes")
 }
 
 /// Decodes what [`encode_stored_membership`] encoded; no bytes stand for the empty membership.

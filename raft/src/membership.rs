@@ -198,7 +198,7 @@ fn check_name(shared: &Shared, id: u64, name: &str) -> Result<(), String> {
 pub fn not_leader(shared: &Shared) -> ChangeDeclined {
     let hint = shared.leader().filter(|leader| *leader != shared.id);
     let hint = hint.and_then(|leader| Some((leader, shared.nodes().remove(&leader)?)));
-    ChangeDeclined::NotLeader(hint)
+    ChangeDeclined::NotLeader(hint.map(|(id, node)| (id, Box::new(node))))
 }
 
 async fn add_learner(shared: &Shared, id: u64, info: NodeInfo) -> Result<(), ChangeDeclined> {

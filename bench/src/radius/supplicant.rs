@@ -8,7 +8,7 @@ use std::sync::Arc;
 use anyhow::{Result, bail, ensure};
 use cluster_tests::{users::PASSWORD, wire::random};
 use quorate_chap::{MsChapV2, NtHash};
-use rustls::crypto::ring::{cipher_suite, default_provider};
+use rustls::crypto::ring::cipher_suite;
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use rustls::version::TLS12;
 use rustls::{ClientConfig, ClientConnection, NamedGroup, RootCertStore, client::Resumption};
@@ -37,7 +37,7 @@ const SUCCESS_TLV: [u8; 6] = [0x80, 3, 0, 2, 0, 1];
 pub fn tls_config(ca_pem: &str) -> Result<Arc<ClientConfig>> {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(ca_pem.as_bytes())?)?;
-    let mut provider = default_provider();
+    let mut provider = Arc::unwrap_or_clone(quorate_tls::provider());
     provider.cipher_suites = vec![
         cipher_suite::TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256,
         cipher_suite::TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,

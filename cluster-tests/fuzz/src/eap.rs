@@ -27,7 +27,9 @@ static PEERS: LazyLock<(Arc<Tls>, Arc<ClientConfig>)> = LazyLock::new(|| {
     let server = Tls::new(&chain, &key, Some(&authority.certificate_pem), None).expect("a profile");
     (
         server.into(),
-        ClientConfig::builder()
+        ClientConfig::builder_with_provider(quorate_tls::provider())
+            .with_safe_default_protocol_versions()
+            .expect("invariant: the provider has the default versions")
             .with_root_certificates(roots)
             .with_no_client_auth()
             .into(),

@@ -14,7 +14,7 @@ use quorate_core::{ClientId, Fingerprint, Verdict};
 use crate::oidc::history::OidcHistory;
 
 /// The decision of an accepted login.
-#[allow(clippy::disallowed_methods, reason = "it is only compared with")]
+#[expect(clippy::disallowed_methods, reason = "it is only compared with")]
 pub const ACCEPT: Decision = match Verdict::Accept.admission(Grantee {
     client: ClientId(0),
     user: None,

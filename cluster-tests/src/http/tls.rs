@@ -6,7 +6,9 @@ use anyhow::{Context, Result};
 use rustls::client::Resumption;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject};
-use rustls::{ClientConfig, DigitallySignedStruct, Error, RootCertStore, SignatureScheme, crypto::ring};
+use rustls::{
+    ClientConfig, ConfigBuilder, DigitallySignedStruct, Error, RootCertStore, SignatureScheme, WantsVerifier,
+};
 
 #[derive(Clone, Debug)]
 pub(super) enum Trust {
@@ -19,7 +21,7 @@ impl Trust {
     pub(super) fn config(&self) -> Result<Arc<ClientConfig>> {
         match self {
             Self::Any => {
-                let builder = ClientConfig::builder().dangerous();
+                let builder = builder()?.dangerous();
                 let builder = builder.with_custom_certificate_verifier(Arc::new(AnyCertificate));
                 Ok(Arc::new(builder.with_no_client_auth()))
             }
@@ -32,13 +34,15 @@ impl Trust {
     }
 }
 
+fn builder() -> Result<ConfigBuilder<ClientConfig, WantsVerifier>, Error> {
+    ClientConfig::builder_with_provider(quorate_tls::provider()).with_safe_default_protocol_versions()
+}
+
 /// TLS settings with these CAs. No session is resumed, because connections stand for different users.
 pub fn trusting(cas: Vec<CertificateDer<'_>>) -> Result<Arc<ClientConfig>> {
     let mut roots = RootCertStore::empty();
     cas.into_iter().try_for_each(|ca| roots.add(ca))?;
-    let mut config = ClientConfig::builder()
-        .with_root_certificates(roots)
-        .with_no_client_auth();
+    let mut config = builder()?.with_root_certificates(roots).with_no_client_auth();
     config.resumption = Resumption::disabled();
     Ok(Arc::new(config))
 }
@@ -77,7 +81,7 @@ impl ServerCertVerifier for AnyCertificate {
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        ring::default_provider()
+        quorate_tls::provider()
             .signature_verification_algorithms
             .supported_schemes()
     }

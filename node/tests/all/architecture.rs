@@ -279,6 +279,10 @@ fn new_levels_are_used_only_through_named_rules() {
 #[test]
 fn every_crate_inherits_the_workspace_lints() {
     for Member { name, folder, .. } in members() {
+        // It has no code, and a crate that inherits cannot allow unused dependencies.
+        if folder == "node/base/features" {
+            continue;
+        }
         let text = fs::read_to_string(repository(&folder).join("Cargo.toml")).expect("a manifest");
         let parsed: toml::Table = text.parse().expect("a manifest is TOML");
         let inherits = parsed.get("lints").and_then(|lints| lints.get("workspace")?.as_bool());

@@ -183,8 +183,8 @@ fn assert_built_alike(one: &str, other: &str) {
     }
 }
 
-/// The dependencies that a build of this selection reaches by these kinds of edges, each with the lists of features that it
-/// is compiled with.
+/// The dependencies that a build of this selection reaches by these kinds of edges, each with the lists of features
+/// that it is compiled with.
 fn features(selection: &str, edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     // Without a target, `cargo tree` merges what is compiled for macros with what is compiled for the program.
     let options = format!("{selection} -e {edges} --target {TARGET}");

@@ -117,7 +117,7 @@ impl Joiner<'_> {
         let is_late = self.token.expires_ms <= self.now_ms;
         let mut message = Vec::new();
         if tls::protocol(connection).as_deref() == Some(tls::JOIN_ALPN) {
-            message = postcard::to_stdvec(preamble).map_err(broken)?;
+            message = postcard::to_vec(preamble).map_err(broken)?;
         } else if self.replica {
             let why = "its version does not support replicas; upgrade the cluster first";
             return Err(JoinError::Refused(why.to_owned()));
@@ -125,7 +125,7 @@ impl Joiner<'_> {
             // Releases up to 0.3 make no offer, so this is the last moment to stop.
             return Err(JoinError::Expired);
         }
-        message = postcard::to_extend(&self.hello(&binding)?, message).map_err(broken)?;
+        postcard::to_extend(&self.hello(&binding)?, &mut message).map_err(broken)?;
         message.extend_from_slice(self.introduction);
         let mut answer = exchange(connection, address, &message).await?;
         if let Answer::Offer(offer) = &answer {
@@ -134,7 +134,7 @@ impl Joiner<'_> {
         }
         match answer {
             Answer::Welcome { grant, proof } if binding.verify(&self.token.secret, Prover::Cluster, &grant, &proof) => {
-                Ok(Reply::Granted(grant))
+                Ok(Reply::Granted(*grant))
             }
             Answer::Welcome { .. } => Err(wrong_cluster(address)),
             Answer::Refused(reason) if is_late && reason == INVALID_TOKEN => Err(JoinError::Expired),

@@ -33,7 +33,7 @@ pub fn call<'a>(config: &'a quinn::ClientConfig, address: &'a str) -> Call<'a> {
 
 /// Accepts a server whose chain contains a certificate with this fingerprint, and was signed by it.
 pub fn client_config(ca_fingerprint: [u8; 32]) -> Result<quinn::ClientConfig, StartError> {
-    let provider = tls::provider();
+    let provider = quorate_tls::provider();
     let mut config = rustls::ClientConfig::builder_with_provider(provider.clone())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(tls::unusable)?

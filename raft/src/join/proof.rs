@@ -43,7 +43,7 @@ pub struct JoinRequest {
 #[derive(Serialize, Deserialize)]
 pub enum Answer {
     Welcome {
-        grant: Grant,
+        grant: Box<Grant>,
         proof: Vec<u8>,
     },
     Refused(String),
@@ -119,10 +119,9 @@ impl Binding {
             Prover::Joiner => b"quorate-join/1 joiner\0",
             Prover::Cluster => b"quorate-join/1 cluster\0",
         };
-        let claim = [label, &self.0].concat();
-        postcard::to_extend(statement, claim)
-            .expect("invariant: statements serialize")
-            .into()
+        let mut claim = [label, &self.0].concat();
+        postcard::to_extend(statement, &mut claim).expect("invariant: statements serialize");
+        claim.into()
     }
 }
 

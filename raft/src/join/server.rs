@@ -122,7 +122,12 @@ async fn complete(asked: &mut Asked, secret: &[u8; 32], network: &Quic, shared: 
         Ok(Ok(grant)) => {
             tracing::info!(%from, node_id = grant.node_id, "admitted a new node");
             let proof = asked.binding.prove(secret, Prover::Cluster, &grant);
-            asked.end(Answer::Welcome { grant, proof }).await;
+            asked
+                .end(Answer::Welcome {
+                    grant: Box::new(grant),
+                    proof,
+                })
+                .await;
         }
         Ok(Err(reason)) => asked.end(Answer::Refused(reason)).await,
         Err(_) => tracing::warn!(%from, "a join timed out"),

@@ -102,9 +102,7 @@ impl Proposer {
         if command.len() > limits::MAX_COMMAND_BYTES {
             return Err(ProposeError::TooLarge);
         }
-        let result = self
-            .propose_group(PerCommand::from_buf([command]), deadline, false)
-            .await;
+        let result = self.propose_group(PerCommand::from([command]), deadline, false).await;
         match result {
             Ok((entry, mut outcomes)) => {
                 let outcome = outcomes.pop().ok_or(ProposeError::Unknown)?;

@@ -23,7 +23,7 @@ pub struct Position {
 }
 
 /// The commands of a group, or their outcomes. Most groups have one.
-pub type PerCommand = SmallVec<[Bytes; 1]>;
+pub type PerCommand = SmallVec<Bytes, 1>;
 
 /// Position and outcomes of a group's commands.
 pub type GroupResult = Result<(Position, PerCommand), ProposeError>;
@@ -269,7 +269,7 @@ mod tests {
 
     fn group(bytes: usize) -> (Group, Ticket, oneshot::Receiver<GroupResult>) {
         Group::new(
-            PerCommand::from_buf([Bytes::from(vec![0; bytes])]),
+            PerCommand::from([Bytes::from(vec![0; bytes])]),
             Instant::now() + Duration::from_secs(10),
             false,
         )

@@ -62,7 +62,7 @@ pub fn certified_key(identity: &Identity) -> Result<Arc<CertifiedKey>, Error> {
     // A joining node finds the authority in the chain, by its fingerprint.
     let chain = vec![identity.certificate_der.clone().into(), identity.ca_der.clone().into()];
     let key = PrivatePkcs8KeyDer::from(identity.private_key_der.to_vec());
-    CertifiedKey::from_der(chain, key.into(), &tls::provider()).map(Arc::new)
+    CertifiedKey::from_der(chain, key.into(), &quorate_tls::provider()).map(Arc::new)
 }
 
 impl Credentials {
@@ -71,7 +71,7 @@ impl Credentials {
     pub fn new(identity: &Identity) -> Result<Arc<Self>, StartError> {
         Ok(Arc::new(Self {
             current: watch::Sender::new(Current::new(identity).map_err(tls::unusable)?),
-            algorithms: tls::provider().signature_verification_algorithms,
+            algorithms: quorate_tls::provider().signature_verification_algorithms,
             fence: OnceLock::new(),
             former: OnceLock::new(),
         }))

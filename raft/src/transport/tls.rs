@@ -12,7 +12,6 @@ use quinn::crypto::rustls::{HandshakeData, QuicClientConfig, QuicServerConfig};
 use quinn::{ClientConfig, Connection, Endpoint, EndpointConfig, IdleTimeout, ServerConfig, TransportConfig, VarInt};
 use quinn_proto::HashedConnectionIdGenerator;
 use rustls::client::Resumption;
-use rustls::crypto::CryptoProvider;
 
 use super::congestion::CubicWithFloor;
 use super::credentials::Credentials;
@@ -31,11 +30,6 @@ pub const JOIN_ALPNS: [&[u8]; 2] = [JOIN_ALPN, b"quorate-join/1"];
 /// The protocol that the handshake has chosen.
 pub fn protocol(connection: &Connection) -> Option<Vec<u8>> {
     connection.handshake_data()?.downcast::<HandshakeData>().ok()?.protocol
-}
-
-/// The only crypto provider of this program.
-pub fn provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::ring::default_provider())
 }
 
 /// Opens the node's UDP socket, ready to accept connections.
@@ -86,7 +80,7 @@ fn derive(identity: &Identity, purpose: &str) -> ring::hmac::Tag {
 
 /// Settings for the connections that this node accepts.
 pub fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartError> {
-    let mut tls = rustls::ServerConfig::builder_with_provider(provider())
+    let mut tls = rustls::ServerConfig::builder_with_provider(quorate_tls::provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(unusable)?
         .with_client_cert_verifier(credentials.clone())
@@ -121,7 +115,7 @@ pub fn widen(connection: &Connection) {
 /// # Errors
 /// When the identity is unusable.
 pub fn client_config(credentials: &Arc<Credentials>) -> Result<ClientConfig, StartError> {
-    let mut tls = rustls::ClientConfig::builder_with_provider(provider())
+    let mut tls = rustls::ClientConfig::builder_with_provider(quorate_tls::provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(unusable)?
         .dangerous()

@@ -8,7 +8,6 @@
 //! the tail, so that it is copied as little as possible. The version of this format is the ALPN, `quorate/1`.
 
 use bytes::Bytes;
-use postcard::ser_flavors::Size;
 use quinn::SendStream;
 use quorate_storage::{LogId, Vote};
 use serde::de::DeserializeOwned;
@@ -160,6 +159,10 @@ pub enum Change {
 
 /// The answer to a [`Request`].
 #[derive(Debug, Serialize, Deserialize)]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "none is stored, and a box would cost an allocation"
+)]
 pub enum Response {
     Append(Appended),
     Vote {
@@ -237,7 +240,7 @@ pub enum Declined {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ChangeDeclined {
     /// This node does not lead; the leader that it follows, if known.
-    NotLeader(Option<(u64, NodeInfo)>),
+    NotLeader(Option<(u64, Box<NodeInfo>)>),
     /// Not now, for this reason; asking again in a moment may help.
     Busy(String),
     /// Refused permanently, for this reason.
@@ -268,12 +271,13 @@ pub async fn send<H: Serialize>(
 
 /// Encodes a head, preceded by its length.
 pub fn encode_head<H: Serialize>(head: &H) -> Bytes {
-    let size: usize = postcard::serialize_with_flavor(head, Size::default()).expect("invariant: heads serialize");
+    let size = postcard::serialized_size(head).expect("invariant: heads serialize");
     let length = u32::try_from(size).expect("invariant: heads are small");
     // Spare capacity would cost `Bytes` another allocation.
     let mut bytes: Vec<u8> = Vec::with_capacity(4 + size);
     bytes.extend_from_slice(&length.to_le_bytes());
-    Bytes::from(postcard::to_extend(head, bytes).expect("invariant: heads serialize"))
+    postcard::to_extend(head, &mut bytes).expect("invariant: heads serialize");
+    Bytes::from(bytes)
 }
 
 /// The pieces of a frame. They are taken out of `tail`.

@@ -24,7 +24,7 @@ impl Stranger {
     fn new(book: &Book) -> Self {
         let mut roots = RootCertStore::empty();
         roots.add(book.ca.certificate_der().to_vec().into()).unwrap();
-        let mut tls = rustls::ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        let mut tls = rustls::ClientConfig::builder_with_provider(quorate_tls::provider())
             .with_protocol_versions(&[&rustls::version::TLS13])
             .unwrap()
             .with_root_certificates(roots)

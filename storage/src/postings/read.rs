@@ -48,7 +48,7 @@ impl Postings {
             .ok_or_else(|| damaged("its end is missing"))?;
         let mut end = vec![0; (footer_at - fences_at) as usize];
         file.read_exact_at(&mut end, fences_at).map_err(io_at("read", &path))?;
-        let fences = end.chunks_exact(FENCE_BYTES).map(Fence::read).collect();
+        let fences = end.as_chunks().0.iter().map(Fence::read).collect();
         end.extend(&footer[..FOOTER_BYTES - 12]);
         if crc32fast::hash(&end) != number_at(&footer, FOOTER_BYTES - 12) {
             return Err(damaged("a checksum does not match"));
@@ -252,7 +252,7 @@ fn agree(lists: &mut [PostingList<'_>], bound: u64, ascending: bool) -> Result<O
 }
 
 impl Fence {
-    fn read(bytes: &[u8]) -> Fence {
+    fn read(bytes: &[u8; FENCE_BYTES]) -> Fence {
         Fence {
             key: long_at(bytes, 0),
             first: number_at(bytes, 8),

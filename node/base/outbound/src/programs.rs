@@ -29,7 +29,7 @@ async fn handshake(
 ) -> Result<(), TlsError> {
     let key = ring::sign::any_supported_type(&PrivateKeyDer::from_pem_slice(key).unwrap()).unwrap();
     let pair = CertifiedKey::new(vec![CertificateDer::from_pem_slice(certificate).unwrap()], key);
-    let config = ServerConfig::builder_with_provider(Arc::new(ring::default_provider()))
+    let config = ServerConfig::builder_with_provider(quorate_tls::provider())
         .with_protocol_versions(&[version])
         .unwrap()
         .with_no_client_auth()

@@ -12,7 +12,6 @@ use quorate_message::{Message, msg};
 use rustls::{
     ClientConfig, SignatureScheme,
     client::{ResolvesClientCert, Resumption},
-    crypto::ring,
     pki_types::{PrivateKeyDer, ServerName},
     sign::{CertifiedKey, SingleCertAndKey},
 };
@@ -102,7 +101,7 @@ impl Identity {
         let key = quorate_pem::private_key(key).map_err(|why| Unusable::Key(why.message().to_string()))?;
         let key = PrivateKeyDer::try_from(key.unwrap_or_default().to_vec());
         let key = key.map_err(|why| Unusable::Key(why.to_owned()))?;
-        let pair = CertifiedKey::from_der(chain, key, &ring::default_provider());
+        let pair = CertifiedKey::from_der(chain, key, &quorate_tls::provider());
         pair.map(|pair| Self(pair.into()))
             .map_err(|error| Unusable::Pair(error.to_string()))
     }
@@ -118,7 +117,7 @@ impl Tls {
     /// A client that trusts these, without a certificate of its own.
     #[must_use]
     pub fn new(trust: Trust) -> Self {
-        let provider = Arc::new(ring::default_provider());
+        let provider = quorate_tls::provider();
         let builder = ClientConfig::builder_with_provider(Arc::clone(&provider));
         let builder = builder.with_safe_default_protocol_versions();
         let builder = builder.expect("invariant: ring supports TLS 1.2 and 1.3").dangerous();

@@ -111,9 +111,9 @@ fn parse_hex<const N: usize>(text: &str) -> Option<Zeroizing<[u8; N]>> {
         return None;
     }
     let mut bytes = Zeroizing::new([0; N]);
-    for (byte, pair) in bytes.iter_mut().zip(text.as_bytes().chunks_exact(2)) {
+    for (byte, &[high, low]) in bytes.iter_mut().zip(text.as_bytes().as_chunks().0) {
         let digit = |c: u8| char::from(c).to_digit(16);
-        *byte = (digit(pair[0])? << 4 | digit(pair[1])?) as u8;
+        *byte = (digit(high)? << 4 | digit(low)?) as u8;
     }
     Some(bytes)
 }

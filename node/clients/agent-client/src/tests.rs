@@ -156,7 +156,10 @@ fn node(response: &'static str) -> Server {
 fn serve(identity: &CertifiedKey<KeyPair>, issuer: Option<&CertificateDer<'static>>, response: &'static str) -> Server {
     let chain = [identity.cert.der()].into_iter().chain(issuer).cloned().collect();
     let key = PrivateKeyDer::Pkcs8(identity.signing_key.serialize_der().into());
-    let config = ServerConfig::builder().with_no_client_auth();
+    let config = ServerConfig::builder_with_provider(quorate_tls::provider())
+        .with_safe_default_protocol_versions()
+        .unwrap()
+        .with_no_client_auth();
     let config = Arc::new(config.with_single_cert(chain, key).unwrap());
     listen(move |stream| {
         let mut stream = StreamOwned::new(ServerConnection::new(Arc::clone(&config)).unwrap(), stream);

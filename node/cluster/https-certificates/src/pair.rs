@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use quorate_outbound::{Leaf, plain, read_pem};
 use quorate_raft::Identity;
-use rustls::crypto::ring::default_provider;
 use rustls::sign::CertifiedKey;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
@@ -59,7 +58,7 @@ impl Pair {
         let first = chain.first().ok_or_else(missing)?;
         let (_, parsed) = x509_parser::parse_x509_certificate(first).map_err(|_| missing())?;
         let (leaf, valid_from_s) = (Leaf::of(first), parsed.validity().not_before.timestamp());
-        let signer = CertifiedKey::from_der(chain, key, &default_provider()).map_err(|error| match error {
+        let signer = CertifiedKey::from_der(chain, key, &quorate_tls::provider()).map_err(|error| match error {
             rustls::Error::InconsistentKeys(_) => PairError("the key belongs to another certificate".to_owned()),
             other => PairError(other.to_string()),
         })?;

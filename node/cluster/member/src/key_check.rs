@@ -45,10 +45,10 @@ pub fn digest(ring: &KeyRing) -> Vec<u8> {
 pub fn compare(source: &KeySource, supplied: &KeyRing, of_cluster: &[u8]) -> Result<(), MemberError> {
     let own = digest(supplied);
     let with_number_of = |theirs: &[u8]| {
-        let mut all = own.chunks_exact(DIGEST_BYTES);
+        let mut all = own.as_chunks::<DIGEST_BYTES>().0.iter();
         all.find(|ours| ours[..NUMBER_BYTES] == theirs[..NUMBER_BYTES])
     };
-    let all = of_cluster.chunks_exact(DIGEST_BYTES);
+    let all = of_cluster.as_chunks::<DIGEST_BYTES>().0.iter();
     let is_same = Vec::from_iter(all.map(|theirs| with_number_of(theirs).map(|ours| ours == theirs)));
     let fits = match source {
         KeySource::File(_) => is_same.contains(&Some(true)) && !is_same.contains(&Some(false)),

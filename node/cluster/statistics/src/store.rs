@@ -506,9 +506,9 @@ impl<'a> Change<'a> {
     }
 }
 
-/// Has sled allocate the 20 MB of tables for its metrics, which are turned off. They cost nothing while their pages stay
-/// untouched, but mimalloc clears them unless they lie in memory that was never used. A new thread gets such memory, as
-/// long as the process has freed little, so call this first.
+/// Has sled allocate the 20 MB of tables for its metrics, which are turned off. They cost nothing while their pages
+/// stay untouched, but mimalloc clears them unless they lie in memory that was never used. A new thread gets such
+/// memory, as long as the process has freed little, so call this first.
 pub fn allocate_unused_tables() {
     // Without metrics, this prints nothing. It is the only way to reach the tables without opening a store.
     let allocate = || drop(sled::Config::new().print_profile_on_drop(true));

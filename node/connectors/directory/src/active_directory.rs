@@ -215,7 +215,7 @@ fn sid(bytes: &[u8]) -> Option<Vec<u64>> {
     }
     let append = |number: u64, byte: &u8| number << 8 | u64::from(*byte);
     let authority = head[2..].iter().fold(0, append);
-    let parts = tail.chunks_exact(4).map(|part| part.iter().rev().fold(0, append));
+    let parts = tail.as_chunks().0.iter().map(|part| u32::from_le_bytes(*part).into());
     Some(std::iter::once(authority).chain(parts).collect())
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use quorate_message::msg;
 use rustls::client::Resumption;
-use rustls::crypto::ring::{default_provider, sign::any_supported_type};
+use rustls::crypto::ring::sign::any_supported_type;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::danger::ClientCertVerifier;
 use rustls::sign::{CertifiedKey, SigningKey, SingleCertAndKey};
@@ -111,7 +111,7 @@ pub(crate) fn certified_key(chain: Vec<CertificateDer<'static>>, key: &[u8]) -> 
 }
 
 fn client_config(verifier: Arc<PeerVerifier>, own: Arc<CertifiedKey>) -> Arc<ClientConfig> {
-    let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
+    let mut config = ClientConfig::builder_with_provider(quorate_tls::provider())
         .with_safe_default_protocol_versions()
         .expect("invariant: ring supports the default versions")
         .dangerous()

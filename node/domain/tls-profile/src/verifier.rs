@@ -9,7 +9,7 @@ use std::sync::{Arc, LazyLock};
 use quorate_core::CrlHeader;
 use quorate_message::msg;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
@@ -23,7 +23,7 @@ use crate::revocation::{signer, signer_of_parsed};
 use crate::{RevocationList, Unsupported, Unusable, der, pem};
 
 pub(crate) static ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> =
-    LazyLock::new(|| ring::default_provider().signature_verification_algorithms);
+    LazyLock::new(|| quorate_tls::provider().signature_verification_algorithms);
 
 /// Checks the CAs in a text, and returns them in PEM without anything else.
 pub fn read_authorities(text: &str) -> Result<String, Unusable> {

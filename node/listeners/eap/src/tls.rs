@@ -6,7 +6,7 @@ use std::sync::{Arc, LazyLock};
 use quorate_core::login::Credential;
 use quorate_core::{Failure, RadiusMethod};
 use quorate_tls_profile::SecurityId;
-use rustls::crypto::{CryptoProvider, ring};
+use rustls::crypto::CryptoProvider;
 use rustls::pki_types::{CertificateDer, UnixTime};
 use rustls::server::danger::ClientCertVerifier;
 use rustls::sign::SingleCertAndKey;
@@ -23,7 +23,7 @@ use crate::packet::{TLS, TTLS};
 use crate::sessions::{NewSession, Sessions};
 use crate::verifier::Verifier;
 
-static PROVIDER: LazyLock<Arc<CryptoProvider>> = LazyLock::new(|| Arc::new(ring::default_provider()));
+static PROVIDER: LazyLock<Arc<CryptoProvider>> = LazyLock::new(quorate_tls::provider);
 
 pub(crate) struct Connection {
     /// The EAP type.

@@ -66,7 +66,11 @@ impl FrontEnd {
         let is_known = || self.exempt.accepted.lock().contains(&bind);
         let turns = self.exempt.turns.lock().entry(client.id).or_default().clone();
         let _turn = match is_guarded && !is_known() {
-            true => Some(turns.lock().await).filter(|_| !is_known()),
+            true => {
+                let turn = turns.lock().await;
+                // The same bind may have been accepted during the wait.
+                (!is_known()).then_some(turn)
+            }
             false => None,
         };
         let checked = match is_guarded {

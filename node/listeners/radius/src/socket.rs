@@ -206,7 +206,7 @@ impl Batch {
     }
 
     fn fill(&mut self, calls: &UdpSocketState, socket: &UdpSocket) -> io::Result<()> {
-        let mut slots = self.buffer.chunks_exact_mut(DATAGRAM_BYTES);
+        let mut slots = self.buffer.as_chunks_mut::<DATAGRAM_BYTES>().0.iter_mut();
         let mut buffers: [IoSliceMut<'_>; BATCH] =
             std::array::from_fn(|_| IoSliceMut::new(slots.next().expect("invariant: buffer for a whole batch")));
         self.filled = calls.recv(socket.into(), &mut buffers, &mut self.metadata)?;
@@ -215,7 +215,7 @@ impl Batch {
 
     /// The datagrams of the last [`RadiusSocket::receive`].
     pub(crate) fn datagrams(&self) -> impl Iterator<Item = (&[u8], Peer)> {
-        let slots = self.buffer.chunks_exact(DATAGRAM_BYTES);
+        let slots = self.buffer.as_chunks::<DATAGRAM_BYTES>().0;
         self.metadata[..self.filled].iter().zip(slots).map(|(metadata, slot)| {
             let peer = Peer {
                 raw: metadata.addr,

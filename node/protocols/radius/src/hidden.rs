@@ -88,7 +88,7 @@ pub(crate) fn encrypt(plain: &[u8], secret: &SharedSecret, seed: &[u8]) -> Vec<u
     let mut hidden = vec![0; plain.len().max(1).next_multiple_of(BLOCK)];
     hidden[..plain.len()].copy_from_slice(plain);
     let mut previous = seed;
-    for block in hidden.chunks_exact_mut(BLOCK) {
+    for block in hidden.as_chunks_mut().0 {
         xor(block, &secret.hiding_block(previous));
         previous = block;
     }
@@ -102,14 +102,14 @@ pub(crate) fn decrypt(hidden: &[u8], secret: &SharedSecret, seed: &[u8]) -> Opti
     }
     let mut plain = Zeroizing::new(hidden.to_vec());
     let mut previous = seed;
-    for (block, cipher) in plain.chunks_exact_mut(BLOCK).zip(hidden.chunks_exact(BLOCK)) {
+    for (block, cipher) in plain.as_chunks_mut().0.iter_mut().zip(hidden.as_chunks::<BLOCK>().0) {
         xor(block, &secret.hiding_block(previous));
         previous = cipher;
     }
     Some(plain)
 }
 
-fn xor(block: &mut [u8], mask: &[u8; BLOCK]) {
+fn xor(block: &mut [u8; BLOCK], mask: &[u8; BLOCK]) {
     for (octet, mask) in block.iter_mut().zip(mask) {
         *octet ^= mask;
     }

@@ -21,7 +21,7 @@ use crate::transport::tls;
 const ALPN: &[u8] = b"quorate-tunnel/1";
 
 pub fn acceptor(credentials: &Arc<Credentials>) -> Result<TlsAcceptor, StartError> {
-    let mut config = rustls::ServerConfig::builder_with_provider(tls::provider())
+    let mut config = rustls::ServerConfig::builder_with_provider(quorate_tls::provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(tls::unusable)?
         .with_no_client_auth()
@@ -32,7 +32,7 @@ pub fn acceptor(credentials: &Arc<Credentials>) -> Result<TlsAcceptor, StartErro
 }
 
 pub fn connector() -> TlsConnector {
-    let provider = tls::provider();
+    let provider = quorate_tls::provider();
     let verifier = AnyCertificate(provider.signature_verification_algorithms);
     let mut config = rustls::ClientConfig::builder_with_provider(provider)
         .with_protocol_versions(&[&rustls::version::TLS13])

@@ -105,7 +105,8 @@ impl Device {
     fn new(listener: SocketAddr, certificate: &Path, ca: &Path) -> Result<Self> {
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(ca)?)?;
-        let tls = ClientConfig::builder()
+        let tls = ClientConfig::builder_with_provider(quorate_tls::provider())
+            .with_safe_default_protocol_versions()?
             .with_root_certificates(roots)
             .with_client_auth_cert(
                 vec![CertificateDer::from_pem_file(certificate)?],

@@ -85,7 +85,7 @@ pub(crate) struct Records<'a> {
 /// What separates the fields: of the known characters, the one that occurs most regularly in the first lines, outside
 /// quotes; a comma if there is none.
 fn delimiter(input: &[u8]) -> u8 {
-    const KNOWN: [u8; 4] = [b',', b';', b'\t', b'|'];
+    const KNOWN: [u8; 4] = *b",;\t|";
     let (mut lines, mut counts, mut quoted) = (Vec::new(), [0u32; 4], false);
     for byte in input.iter().take(limits::ROW_BYTES).chain(b"\n") {
         match byte {

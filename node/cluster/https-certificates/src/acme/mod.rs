@@ -253,6 +253,7 @@ impl Renewal {
     }
 
     /// An error comes with the client, which knows what the authority has answered.
+    #[expect(clippy::result_large_err, reason = "renewals are rare")]
     async fn renew(&self) -> Result<(), (OrderError, Option<Client>)> {
         let client = self.order.client().map_err(|error| (error, None))?;
         let ordering = async {

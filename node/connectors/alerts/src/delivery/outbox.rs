@@ -253,7 +253,7 @@ mod tests {
         async fn deliver(&self, alert: &Alert) -> Result<(), DeliveryError> {
             let left = self
                 .times
-                .fetch_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
+                .try_update(Ordering::SeqCst, Ordering::SeqCst, |left| left.checked_sub(1));
             if left.is_ok() {
                 return Err(self.with.clone());
             }

@@ -100,8 +100,7 @@ fn body(message: &Message) -> Zeroizing<Vec<u8>> {
         part = MimePart::new("multipart/alternative", vec![part, html_part(html, message)]);
     }
     let mut body = Zeroizing::new(Vec::new());
-    part.write_part(&mut *body)
-        .expect("invariant: writing to memory does not fail");
+    part.write_part(&mut *body);
     body
 }
 

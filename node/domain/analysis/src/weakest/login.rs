@@ -71,7 +71,8 @@ fn logins_by<'a>(
     let plan = plan.clone().before_enrolment();
     let needs_pin = user.pin_by(state.policy()).is_some();
     let cost = |token: &Token| {
-        let thing = Some(gives_code(token)?).filter(|_| !gains.tokens.contains(&token.id));
+        let code = gives_code(token)?;
+        let thing = (!gains.tokens.contains(&token.id)).then_some(code);
         let pin = (needs_pin && token.kind != TokenKind::Passkey).then_some(Capability::Pin);
         Some(Capabilities::from_iter(thing).with(pin))
     };

@@ -97,7 +97,7 @@ impl Decision {
     });
 
     /// For an accept that the log has confirmed, to this node or to the one that evaluated the login.
-    #[allow(clippy::disallowed_methods, reason = "the verdict comes from the log")]
+    #[expect(clippy::disallowed_methods, reason = "the verdict comes from the log")]
     pub(super) const fn accepted_in_log(grantee: Grantee) -> Decision {
         match Verdict::Accept.admission(grantee) {
             Ok(admission) => Decision::Accept(admission),

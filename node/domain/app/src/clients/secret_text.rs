@@ -14,7 +14,7 @@ pub(crate) const SECRET_BYTES: usize = 32;
 
 /// Formats an ID and a secret.
 pub(crate) fn text(prefix: &str, id: u64, secret: &[u8; SECRET_BYTES]) -> Zeroizing<String> {
-    Zeroizing::new(format!("{prefix}-{id:016x}-{}", &*base32(secret)))
+    Zeroizing::new(format!("{prefix}-{id:016x}-{}", *base32(secret)))
 }
 
 /// Parses the ID and the secret half. `None` for anything that [`text`] did not write with this prefix.

@@ -281,7 +281,7 @@ impl Notifier for TestNotifier {
         let less = |left: usize| left.checked_sub(1);
         let is_postponed = self
             .postponed
-            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, less)
+            .try_update(Ordering::Relaxed, Ordering::Relaxed, less)
             .is_ok();
         let is_recipient_refused = message.address.starts_with("unknown");
         let report = match is_postponed || is_recipient_refused || self.fails.load(Ordering::Relaxed) {

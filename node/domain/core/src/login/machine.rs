@@ -5,7 +5,7 @@ use std::{
     sync::Arc,
 };
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use crate::{
     command::{Failure, Method},
@@ -34,7 +34,7 @@ pub(super) struct Machine {
     due: PerFactor<Factor>,
     readings: Readings,
     /// What was right so far in the current reading.
-    pub proofs: SmallVec<[Proven; 2]>,
+    pub proofs: SmallVec<Proven, 2>,
     /// Whether codes of previous packets were appended to the field.
     is_put_together: bool,
     /// Whether the password was right in some reading, but its source has to wait.
@@ -89,11 +89,11 @@ impl Machine {
                 readings
             }
             (None, Some(code)) => match network::read_name_code(&mut attempt, code, &due) {
-                Some(reading) => smallvec![reading],
+                Some(reading) => SmallVec::from([reading]),
                 None => return attempt.fail(Failure::MalformedCode),
             },
             (None, None) if kept.is_empty() => readings(&attempt, &due),
-            (None, None) => smallvec![early::append_kept(&mut attempt, &kept, &due)],
+            (None, None) => SmallVec::from([early::append_kept(&mut attempt, &kept, &due)]),
         };
         Machine {
             attempt,

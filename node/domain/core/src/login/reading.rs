@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use crate::{
     login::{attempt::Attempt, factor},
@@ -19,10 +19,10 @@ pub(super) struct Part {
 }
 
 /// One way to read the field. Factors that are due but not in it have to follow in another packet.
-pub(super) type Reading = SmallVec<[Part; 2]>;
+pub(super) type Reading = SmallVec<Part, 2>;
 
 /// Most fields have at most two readings: with a code, and without.
-pub(super) type Readings = SmallVec<[Reading; 2]>;
+pub(super) type Readings = SmallVec<Reading, 2>;
 
 /// All ways to read the field, the most likely first. There is at least one if any factor is due.
 pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Readings {
@@ -48,7 +48,7 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Readings {
     // The user cannot know about a step-up, and has probably entered only the usual factors.
     let usual = attempt.plan.step_up().map_or(0, |it| it.usual_factors);
     if one_step && attempt.conversation.is_none() && (2..due.len()).contains(&usual) {
-        readings.insert_many(0, joined(attempt, side, *first, &due[1..usual], whole.clone()));
+        readings.splice(..0, joined(attempt, side, *first, &due[1..usual], whole.clone()));
     }
     // A device that re-authenticates sends the saved field again, including the code that is no longer needed.
     let waived = attempt.plan.waived().iter();
@@ -58,10 +58,10 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Readings {
         readings.iter_mut().for_each(|reading| reading.truncate(1));
     }
     if readings.is_empty() || !saved.is_empty() || usual == 1 || (two_step && side == Side::End) {
-        readings.push(smallvec![Part {
+        readings.push(SmallVec::from([Part {
             factor: *first,
             range: whole,
-        }]);
+        }]));
     }
     readings
 }
@@ -82,7 +82,9 @@ fn joined(attempt: &Attempt, side: Side, first: Factor, codes: &[Factor], range:
     };
     let Some((code, others)) = outermost else {
         let rests = rests(attempt, side, first, range).into_iter();
-        return rests.map(|range| smallvec![Part { factor: first, range }]).collect();
+        return rests
+            .map(|range| SmallVec::from([Part { factor: first, range }]))
+            .collect();
     };
     cuts(attempt, side, *code, range)
         .into_iter()

@@ -1,7 +1,7 @@
 //! OpenVPN's `static-challenge`: the user fills in two fields, which arrive as `SCRV1:<password>:<code>`, both in Base64.
 
 use data_encoding::BASE64;
-use smallvec::smallvec;
+use smallvec::SmallVec;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -69,10 +69,10 @@ impl Fields {
         let reading: Reading = match due {
             [] => return (all, left_out),
             [first @ Factor::Password, next, ..] if !code.is_empty() => {
-                smallvec![part(first, password), part(next, code)]
+                SmallVec::from([part(first, password), part(next, code)])
             }
-            [first @ Factor::Password, ..] => smallvec![part(first, password)],
-            [first, ..] => smallvec![part(first, code)],
+            [first @ Factor::Password, ..] => SmallVec::from([part(first, password)]),
+            [first, ..] => SmallVec::from([part(first, code)]),
         };
         all.insert(0, reading);
         attempt.request.credential = Credential::Typed(field);

@@ -548,7 +548,7 @@ impl Propose {
 /// What the outcome of a command means for the login.
 pub(super) fn after_outcome(outcome: &Outcome, judged: &Evaluation) -> Step {
     match outcome {
-        #[allow(clippy::disallowed_methods, reason = "the verdict comes from the log")]
+        #[expect(clippy::disallowed_methods, reason = "the verdict comes from the log")]
         Outcome::Verdict { verdict, .. } => Step::Finish(match verdict.admission(judged.grantee()) {
             Ok(admission) => Decision::Accept(admission),
             Err(reason) => Decision::Reject { reason },

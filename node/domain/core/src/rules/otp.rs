@@ -48,11 +48,11 @@ pub(crate) fn codes(algorithm: OtpAlgorithm, seed: &[u8], digits: u8) -> impl Fn
 }
 
 /// The text of a computed code. It is kept off the heap, because each login computes a whole window of codes.
-pub(crate) struct Digits(SmallVec<[u8; 8]>);
+pub(crate) struct Digits(SmallVec<u8, 8>);
 
 impl Write for Digits {
     fn write_str(&mut self, text: &str) -> fmt::Result {
-        self.0.extend_from_slice(text.as_bytes());
+        self.0.extend(text.as_bytes());
         Ok(())
     }
 }

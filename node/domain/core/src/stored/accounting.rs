@@ -21,7 +21,8 @@ use crate::{
 
 identifier!(
     /// A session that a RADIUS device has reported.
-    RadiusSessionId, "acct-"
+    RadiusSessionId,
+    "acct-"
 );
 
 /// One of the devices of a client.

@@ -22,11 +22,13 @@ use crate::{
 
 identifier!(
     /// A machine that has enrolled.
-    MachineId, "m-"
+    MachineId,
+    "m-"
 );
 identifier!(
     /// A token that enrols machines.
-    MachineTokenId, "mt-"
+    MachineTokenId,
+    "mt-"
 );
 
 /// The NAS-Port-Id of a sign-in at AD FS.

@@ -44,42 +44,51 @@ pub(crate) use identifier;
 
 identifier!(
     /// A user.
-    UserId, "u-"
+    UserId,
+    "u-"
 );
 identifier!(
     /// A token: one source of one-time codes. Belongs to one user or to stock.
-    TokenId, "t-"
+    TokenId,
+    "t-"
 );
 identifier!(
     /// A bearer token for the HTTP API.
-    ApiTokenId, "k-"
+    ApiTokenId,
+    "k-"
 );
 identifier!(
     /// A join token: allows one node to join, once.
-    JoinTokenId, "j-"
+    JoinTokenId,
+    "j-"
 );
 
 identifier!(
     /// A code that was sent, or a question to a phone.
-    CodeId, "s-"
+    CodeId,
+    "s-"
 );
 identifier!(
     /// One attempt to reset a password.
-    ResetId, "reset-"
+    ResetId,
+    "reset-"
 );
 identifier!(
     /// A pending change.
-    PendingId, "p-"
+    PendingId,
+    "p-"
 );
 
 identifier!(
     /// A trusted device: one browser.
-    DeviceId, "b-"
+    DeviceId,
+    "b-"
 );
 
 identifier!(
     /// A session of a browser.
-    SessionId, "e-"
+    SessionId,
+    "e-"
 );
 
 pub(crate) fn parse_id(text: &str, prefix: &'static str) -> Result<u64, MalformedId> {

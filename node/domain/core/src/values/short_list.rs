@@ -8,92 +8,87 @@ use minicbor::{
     decode,
     encode::{self, Write},
 };
-use smallvec::{Array, SmallVec};
+use smallvec::SmallVec;
 
-/// An array of plain values.
-pub trait Inline: Array<Item: Copy + Eq + fmt::Debug> {}
-
-impl<A: Array<Item: Copy + Eq + fmt::Debug>> Inline for A {}
-
-/// Like a boxed slice, and encoded like one, but it allocates only if its items do not fit into the array `A`.
+/// Like a boxed slice, and encoded like one, but it allocates only for more than `N` items.
 ///
 /// It is larger than a boxed slice, so it suits what every login decodes and clones, and not what the state keeps.
 #[derive(Clone, PartialEq, Eq)]
-pub struct ShortList<A: Inline>(SmallVec<A>);
+pub struct ShortList<T, const N: usize>(SmallVec<T, N>);
 
-impl<A: Inline> Default for ShortList<A> {
+impl<T, const N: usize> Default for ShortList<T, N> {
     fn default() -> Self {
         ShortList(SmallVec::new())
     }
 }
 
-impl<A: Inline> fmt::Debug for ShortList<A> {
+impl<T: fmt::Debug, const N: usize> fmt::Debug for ShortList<T, N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Debug::fmt(&self.0, f)
     }
 }
 
-impl<A: Inline> Deref for ShortList<A> {
-    type Target = [A::Item];
+impl<T, const N: usize> Deref for ShortList<T, N> {
+    type Target = [T];
 
     fn deref(&self) -> &Self::Target {
         &self.0
     }
 }
 
-impl<'a, A: Inline> IntoIterator for &'a ShortList<A> {
-    type Item = &'a A::Item;
-    type IntoIter = slice::Iter<'a, A::Item>;
+impl<'a, T, const N: usize> IntoIterator for &'a ShortList<T, N> {
+    type Item = &'a T;
+    type IntoIter = slice::Iter<'a, T>;
 
     fn into_iter(self) -> Self::IntoIter {
         self.0.iter()
     }
 }
 
-impl<A: Inline> FromIterator<A::Item> for ShortList<A> {
-    fn from_iter<I: IntoIterator<Item = A::Item>>(items: I) -> Self {
+impl<T, const N: usize> FromIterator<T> for ShortList<T, N> {
+    fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
         ShortList(SmallVec::from_iter(items))
     }
 }
 
-impl<A: Inline> From<&[A::Item]> for ShortList<A> {
-    fn from(items: &[A::Item]) -> Self {
-        ShortList(SmallVec::from_slice(items))
+impl<T: Copy, const N: usize> From<&[T]> for ShortList<T, N> {
+    fn from(items: &[T]) -> Self {
+        ShortList(SmallVec::from(items))
     }
 }
 
-impl<A: Inline, const N: usize> From<[A::Item; N]> for ShortList<A> {
-    fn from(items: [A::Item; N]) -> Self {
-        ShortList(SmallVec::from_slice(&items))
+impl<T, const N: usize, const M: usize> From<[T; M]> for ShortList<T, N> {
+    fn from(items: [T; M]) -> Self {
+        ShortList(SmallVec::from(items))
     }
 }
 
-impl<C, A: Inline<Item: Encode<C>>> Encode<C> for ShortList<A> {
+impl<C, T: Encode<C>, const N: usize> Encode<C> for ShortList<T, N> {
     fn encode<W: Write>(&self, encoder: &mut Encoder<W>, context: &mut C) -> Result<(), encode::Error<W::Error>> {
         self.0.as_slice().encode(encoder, context)
     }
 }
 
-impl<'b, C, A: Inline<Item: Decode<'b, C>>> Decode<'b, C> for ShortList<A> {
+impl<'b, C, T: Decode<'b, C>, const N: usize> Decode<'b, C> for ShortList<T, N> {
     fn decode(decoder: &mut Decoder<'b>, context: &mut C) -> Result<Self, decode::Error> {
         // Nothing is reserved for the announced length, which may be false.
-        let mut items = SmallVec::<A>::new();
-        for item in decoder.array_iter_with::<C, A::Item>(context)? {
+        let mut items = SmallVec::new();
+        for item in decoder.array_iter_with::<C, T>(context)? {
             items.push(item?);
         }
         Ok(ShortList(items))
     }
 }
 
-impl<C, A: Inline<Item = u8>> EncodeBytes<C> for ShortList<A> {
+impl<C, const N: usize> EncodeBytes<C> for ShortList<u8, N> {
     fn encode_bytes<W: Write>(&self, encoder: &mut Encoder<W>, _: &mut C) -> Result<(), encode::Error<W::Error>> {
         encoder.bytes(&self.0)?.ok()
     }
 }
 
-impl<'b, C, A: Inline<Item = u8>> DecodeBytes<'b, C> for ShortList<A> {
+impl<'b, C, const N: usize> DecodeBytes<'b, C> for ShortList<u8, N> {
     fn decode_bytes(decoder: &mut Decoder<'b>, _: &mut C) -> Result<Self, decode::Error> {
-        Ok(ShortList(SmallVec::from_slice(decoder.bytes()?)))
+        Ok(ShortList(SmallVec::from(decoder.bytes()?)))
     }
 }
 
@@ -104,7 +99,7 @@ mod tests {
     use super::ShortList;
     use crate::values::codec::{from_bytes, to_bytes};
 
-    type Two = ShortList<[u8; 2]>;
+    type Two = ShortList<u8, 2>;
 
     #[derive(Debug, PartialEq, Encode, Decode)]
     struct Short(#[n(0)] Two, #[cbor(n(1), with = "minicbor::bytes")] Two);

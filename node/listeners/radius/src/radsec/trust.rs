@@ -101,7 +101,7 @@ impl VerifiedPeer {
 }
 
 fn acceptor(tls: &Tls) -> Result<TlsAcceptor, Refusal> {
-    let mut config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+    let mut config = ServerConfig::builder_with_provider(quorate_tls::provider())
         .with_safe_default_protocol_versions()?
         .with_client_cert_verifier(tls.client_verifier().ok_or_else(unusable)?)
         .with_cert_resolver(Arc::new(SingleCertAndKey::from(tls.certified_key())));

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use quorate_app::places::{Place, Places};
 use quorate_outbound::ACME_PROTOCOL;
 use rustls::ServerConfig;
-use rustls::crypto::ring::default_provider;
 use rustls::server::ResolvesServerCert;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use rustls_pki_types::{CertificateDer, PrivateKeyDer};
@@ -27,7 +26,7 @@ pub fn tls_config(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<ServerConfig, ListenError> {
-    let pair = CertifiedKey::from_der(chain, key, &default_provider()).map_err(ListenError::Certificate)?;
+    let pair = CertifiedKey::from_der(chain, key, &quorate_tls::provider()).map_err(ListenError::Certificate)?;
     changing_tls_config(Arc::new(SingleCertAndKey::from(pair)))
 }
 
@@ -36,7 +35,7 @@ pub fn tls_config(
 /// # Errors
 /// The cryptographic library supports neither version.
 pub fn changing_tls_config(certificates: Arc<dyn ResolvesServerCert>) -> Result<ServerConfig, ListenError> {
-    let provider = Arc::new(default_provider());
+    let provider = quorate_tls::provider();
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .map_err(ListenError::Certificate)?

@@ -234,7 +234,7 @@ fn digest(
         _ => BASE64.encode(&bytes),
     };
     let text = Zeroizing::new(text);
-    password::checked("value", scheme, &Zeroizing::new(format!("{{{name}}}{}", &*text)))
+    password::checked("value", scheme, &Zeroizing::new(format!("{{{name}}}{}", *text)))
 }
 
 /// Hexadecimal, with or without `0x`, or base 64; with or without the header in braces.

@@ -85,7 +85,7 @@ fn push(text: &mut String, attribute: &str, value: &str) {
     let line = if is_safe(value) {
         format!("{attribute}: {value}")
     } else {
-        format!("{attribute}:: {}", &*to_base64(value.as_bytes()))
+        format!("{attribute}:: {}", *to_base64(value.as_bytes()))
     };
     // The line is all ASCII now, so it can be folded anywhere.
     let (mut rest, mut room) = (line.as_str(), limits::LDIF_LINE);

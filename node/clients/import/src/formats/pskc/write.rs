@@ -155,7 +155,7 @@ impl PskcWriter {
         self.xml += &format!(
             "      <Data><Secret><EncryptedValue>{encrypted}</EncryptedValue>\
              <ValueMAC>{}</ValueMAC></Secret>{}</Data>\n",
-            &*mac, kind.data
+            *mac, kind.data
         );
         self.text("UserId", of_key.as_deref());
         self.policy(token);
@@ -213,7 +213,7 @@ impl PskcWriter {
             "<xenc:EncryptionMethod Algorithm=\"http://www.w3.org/2001/04/xmlenc#aes{}-cbc\"/><xenc:CipherData>\
              <xenc:CipherValue>{}</xenc:CipherValue></xenc:CipherData>",
             8 * self.key.len(),
-            &*to_base64(&text)
+            *to_base64(&text)
         );
         (text, elements)
     }
@@ -273,7 +273,7 @@ impl Kind {
                         public_id.len() + 2 * crypto::BLOCK
                     ),
                     data: plain("Counter", counters.number()),
-                    user_id: Some(format!("CN={public_id}, UID={}", &*private_id)),
+                    user_id: Some(format!("CN={public_id}, UID={}", *private_id)),
                 })
             }
         }
@@ -308,7 +308,7 @@ fn push_derivation(xml: &mut String, password: &str, entropy: &mut dyn FnMut(&mu
             "    <xenc11:MasterKeyName>Password</xenc11:MasterKeyName>\n",
             "  </xenc11:DerivedKey></EncryptionKey>\n",
         ),
-        &*to_base64(&salt),
+        *to_base64(&salt),
         rounds
     );
     crypto::pbkdf2(Algorithm::Sha256, password.as_bytes(), &salt, rounds, 32)

@@ -28,7 +28,7 @@ impl ConfiguredObjects {
     /// The outline of an adapter's settings, which are JSON; none while some member could not read it.
     pub(super) fn outline(&self, settings: &[u8]) -> Option<Outline> {
         let settings = serde_json::from_slice(settings).ok()?;
-        Some(outline(settings)).filter(|_| self.submitter.state().level() >= Level::SECOND)
+        (self.submitter.state().level() >= Level::SECOND).then(|| outline(settings))
     }
 }
 

@@ -81,10 +81,8 @@ fn read<T>(
     for (number, line) in (1..).zip(text.lines().flat_map(|line| line.split('\r'))) {
         let line = without_comment(line);
         let Some(first) = columns(line).next() else { continue };
-        match Some(line)
-            .filter(|_| line.len() <= limits::ADDRESS_LINE_BYTES)
-            .and_then(parse)
-        {
+        let fits = line.len() <= limits::ADDRESS_LINE_BYTES;
+        match fits.then_some(line).and_then(parse) {
             Some(entries) => {
                 found.extend(entries);
                 summary.entries += 1;

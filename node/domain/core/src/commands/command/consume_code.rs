@@ -38,7 +38,7 @@ pub struct ConsumeCode {
     pub judged: Evaluation,
     /// One for each code that must be proven, in the order of the plan, each from a different token.
     #[n(1)]
-    pub codes: ShortList<[CodeProof; 1]>,
+    pub codes: ShortList<CodeProof, 1>,
     /// Whether the passkey among them can be synced, if its signature says something that is not stored yet.
     #[n(2)]
     pub is_synced: Option<bool>,

@@ -21,7 +21,7 @@ use crate::{
 /// A user and those of the user's tokens that are currently usable.
 pub(in crate::login) struct Account {
     pub user: Arc<User>,
-    pub tokens: SmallVec<[Arc<Token>; 4]>,
+    pub tokens: SmallVec<Arc<Token>, 4>,
     /// Whether the user has a passkey for this client's host name.
     pub has_passkey: bool,
     /// Whether the user has a passkey for any host name.
@@ -51,7 +51,7 @@ impl Account {
         // An isolated node asks no phone, so the login offers the user's other tokens.
         let is_unreachable = |token: &Token| token.kind == TokenKind::Push && state.isolation().is_some();
         let offered = typed.filter(|token| !is_void(token) && !is_unreachable(token));
-        let tokens: SmallVec<[Arc<Token>; 4]> = offered.cloned().collect();
+        let tokens: SmallVec<Arc<Token>, 4> = offered.cloned().collect();
         let sent = |token: &Arc<Token>| Some((token.id, state.sent_code(token.id)?.clone()));
         let advance = |token: &Arc<Token>| Some((token.id, state.advance_code(token.id)?.clone()));
         let takes_advance = state.takes_advance_codes(client.id);

@@ -44,7 +44,7 @@ impl Attempt {
     }
 
     pub(super) fn due_after(&self, proven: &[Proven]) -> PerFactor<Factor> {
-        let mut due = PerFactor::from_slice(self.plan.factors());
+        let mut due = PerFactor::<_>::from(self.plan.factors());
         for proof in proven {
             if let Some(place) = due.iter().position(|factor| self.proves(proof, *factor)) {
                 due.remove(place);
@@ -85,7 +85,7 @@ impl Attempt {
     }
 
     /// The codes that were right in previous packets and in this one.
-    pub fn codes(&self, proofs: &[Proven]) -> ShortList<[CodeProof; 1]> {
+    pub fn codes(&self, proofs: &[Proven]) -> ShortList<CodeProof, 1> {
         let codes = self.former_codes().chain(proofs.iter().filter_map(Proven::code));
         codes.copied().collect()
     }

@@ -156,7 +156,7 @@ pub fn of_token(token: &Token) -> &'static dyn Method {
 }
 
 /// Some of a user's tokens. Few users have more than four, so the list is rarely on the heap.
-pub type Tokens<'a> = SmallVec<[&'a Arc<Token>; 4]>;
+pub type Tokens<'a> = SmallVec<&'a Arc<Token>, 4>;
 
 /// The user's tokens that are currently usable: all active ones. While a temporary code replaces a device that was left
 /// at home, only that code, the recovery codes and an invitation.

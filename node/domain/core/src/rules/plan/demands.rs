@@ -15,7 +15,7 @@ use crate::{
 
 /// A list that usually has at most one item for each factor. It can grow beyond that. Every node plans every login, so
 /// these lists are kept off the heap.
-pub type PerFactor<T> = SmallVec<[T; limits::FACTORS_PER_APPLICATION]>;
+pub type PerFactor<T> = SmallVec<T, { limits::FACTORS_PER_APPLICATION }>;
 
 /// The demands of one login.
 #[derive(Debug, Clone, PartialEq, Eq)]

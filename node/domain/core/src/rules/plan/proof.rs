@@ -116,7 +116,7 @@ pub fn has_one_for_each<F: Copy, C: Copy>(asked: &[F], candidates: &[C], suits: 
     (0..candidates.len())
         .filter(|place| suits(*factor, candidates[*place]))
         .any(|place| {
-            let mut others = PerFactor::<C>::from_slice(candidates);
+            let mut others = PerFactor::<C>::from(candidates);
             others.remove(place);
             has_one_for_each(rest, &others, suits)
         })

@@ -348,7 +348,7 @@ pub struct LoginEntry {
     pub application: ApplicationId,
     /// The tokens whose codes were right when they were judged.
     #[n(4)]
-    pub tokens: ShortList<[TokenId; 2]>,
+    pub tokens: ShortList<TokenId, 2>,
     /// The fingerprint of the request.
     #[n(5)]
     pub fingerprint: Fingerprint,

@@ -126,7 +126,7 @@ impl Segment {
             .ok_or_else(|| broken("too few bytes"))?;
         let mut records = Vec::with_capacity(count);
         let mut begin = 0;
-        for slot in slots.chunks_exact(SLOT) {
+        for slot in slots.as_chunks::<SLOT>().0 {
             let end = number_at(slot, 0);
             let length = end.checked_sub(begin).ok_or_else(|| broken("disorder"))?;
             let (record, behind) = rest

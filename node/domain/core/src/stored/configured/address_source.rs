@@ -29,7 +29,8 @@ use crate::{
 
 identifier!(
     /// An address source.
-    AddressSourceId, "source-"
+    AddressSourceId,
+    "source-"
 );
 
 /// A database or list of IP addresses. A disabled one is neither used nor refreshed.

@@ -22,7 +22,8 @@ use crate::{
 
 identifier!(
     /// An alert receiver.
-    AlertReceiverId, "receiver-"
+    AlertReceiverId,
+    "receiver-"
 );
 
 /// A mailbox or a webhook that gets all alerts. Nothing is sent to a disabled one.

@@ -17,7 +17,8 @@ use crate::{
 
 identifier!(
     /// An alert rule.
-    AlertRuleId, "alert-"
+    AlertRuleId,
+    "alert-"
 );
 
 /// More than any condition has.

@@ -24,7 +24,8 @@ use crate::{
 
 identifier!(
     /// An application: the ordered factors that a client's users must prove.
-    ApplicationId, "a-"
+    ApplicationId,
+    "a-"
 );
 
 impl ApplicationId {

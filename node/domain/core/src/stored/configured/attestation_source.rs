@@ -29,7 +29,8 @@ use crate::{
 
 identifier!(
     /// An attestation source.
-    AttestationSourceId, "attestation-"
+    AttestationSourceId,
+    "attestation-"
 );
 
 /// Uploaded CAs with the models that they vouch for, or a FIDO metadata file. A disabled one proves no model.

@@ -26,7 +26,8 @@ use crate::{
 
 identifier!(
     /// A CAPTCHA profile.
-    CaptchaId, "h-"
+    CaptchaId,
+    "h-"
 );
 
 /// A CAPTCHA profile: what a browser has to pass before a public form is processed. A disabled one asks for nothing.

@@ -34,7 +34,8 @@ use crate::{
 
 identifier!(
     /// A client: a RADIUS client (a NAS, in the terms of RFC 2865), an LDAP client or an API client.
-    ClientId, "c-"
+    ClientId,
+    "c-"
 );
 
 impl ClientId {

@@ -26,7 +26,8 @@ use crate::{
 
 identifier!(
     /// An external directory of users.
-    DirectoryId, "d-"
+    DirectoryId,
+    "d-"
 );
 
 /// An external directory (LDAP, Active Directory), where the users of a domain are looked up and their passwords are

@@ -22,7 +22,8 @@ use crate::{
 
 identifier!(
     /// A gateway that delivers messages.
-    GatewayId, "g-"
+    GatewayId,
+    "g-"
 );
 
 /// Something that delivers messages: an email server, or a provider of text messages or phone calls. A disabled gateway

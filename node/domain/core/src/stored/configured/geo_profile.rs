@@ -20,7 +20,8 @@ use crate::{
 
 identifier!(
     /// A geographic profile.
-    GeoProfileId, "z-"
+    GeoProfileId,
+    "z-"
 );
 
 /// From where a portal may be entered. A disabled one lets no one in.

@@ -21,7 +21,8 @@ use crate::{
 
 identifier!(
     /// An OAuth client.
-    OauthClientId, "oauth-"
+    OauthClientId,
+    "oauth-"
 );
 
 /// An OAuth client. Disabling it permanently voids its access tokens.

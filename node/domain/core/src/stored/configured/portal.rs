@@ -28,7 +28,8 @@ use crate::{
 
 identifier!(
     /// A portal.
-    PortalId, "o-"
+    PortalId,
+    "o-"
 );
 
 /// A public address at which users help themselves. A disabled one keeps its address, and says that it is closed.

@@ -27,7 +27,8 @@ use crate::{
 
 identifier!(
     /// A reply rule.
-    ReplyRuleId, "y-"
+    ReplyRuleId,
+    "y-"
 );
 
 /// Adds attributes and texts to the replies of some logins. A disabled rule is skipped.

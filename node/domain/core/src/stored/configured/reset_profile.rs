@@ -21,7 +21,8 @@ use crate::{
 
 identifier!(
     /// A profile for password resets.
-    ResetProfileId, "w-"
+    ResetProfileId,
+    "w-"
 );
 
 /// Who can reset a forgotten password at a portal, and how. Any change to it ends the resets that are under way.

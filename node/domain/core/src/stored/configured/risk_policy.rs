@@ -18,7 +18,8 @@ use crate::{
 
 identifier!(
     /// A risk policy.
-    RiskPolicyId, "risk-"
+    RiskPolicyId,
+    "risk-"
 );
 
 /// How the logins of an application are rated. A disabled policy rates nothing.

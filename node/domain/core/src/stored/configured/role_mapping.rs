@@ -24,7 +24,8 @@ use crate::{
 
 identifier!(
     /// A role mapping.
-    RoleMappingId, "mapping-"
+    RoleMappingId,
+    "mapping-"
 );
 
 /// A role for the members of a group. A disabled mapping gives no role.

@@ -22,7 +22,8 @@ use crate::{
 
 identifier!(
     /// A rule that chooses an application.
-    RuleId, "r-"
+    RuleId,
+    "r-"
 );
 
 /// Sends some logins to another application than their client's own, or refuses them. The enabled rules are tried in

@@ -26,7 +26,8 @@ use crate::{
 
 identifier!(
     /// A scope.
-    ScopeId, "scope-"
+    ScopeId,
+    "scope-"
 );
 
 /// The users whom the holders of a scope may see and manage. A disabled scope covers no one.

@@ -26,7 +26,8 @@ use crate::{
 
 identifier!(
     /// A signing key.
-    SigningKeyId, "key-"
+    SigningKeyId,
+    "key-"
 );
 
 /// A signing key. A disabled one is neither published nor used.

@@ -18,7 +18,8 @@ use crate::{
 
 identifier!(
     /// A syslog profile.
-    SyslogProfileId, "l-"
+    SyslogProfileId,
+    "l-"
 );
 
 /// A syslog server for the events of portals. Nothing is sent to a disabled one.

@@ -21,7 +21,8 @@ use crate::{
 
 identifier!(
     /// A syslog server.
-    SyslogServerId, "syslog-"
+    SyslogServerId,
+    "syslog-"
 );
 
 /// A syslog server of the whole cluster. Nothing is sent to a disabled one.

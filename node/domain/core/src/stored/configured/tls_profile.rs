@@ -26,7 +26,8 @@ use crate::{
 
 identifier!(
     /// A TLS profile.
-    TlsProfileId, "tls-"
+    TlsProfileId,
+    "tls-"
 );
 
 /// Quorate's own certificate, and the CAs that it trusts for its peers. No handshake succeeds with a disabled profile.

@@ -28,7 +28,8 @@ use crate::{
 
 identifier!(
     /// An upstream.
-    UpstreamId, "up-"
+    UpstreamId,
+    "up-"
 );
 
 /// A group of equivalent RADIUS servers. Logins that need a disabled upstream are rejected.

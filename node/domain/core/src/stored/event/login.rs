@@ -24,7 +24,7 @@ pub enum LoginEvent {
         /// What it was judged by.
         judged: Evaluation,
         /// The tokens whose codes were right when they were judged.
-        tokens: ShortList<[TokenId; 2]>,
+        tokens: ShortList<TokenId, 2>,
         verdict: Verdict,
         /// Why these factors were required.
         grounds: PlanSummary,

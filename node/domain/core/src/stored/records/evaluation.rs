@@ -106,7 +106,7 @@ impl Evaluation {
 pub struct LoginFacts {
     /// User-Name as received, up to 253 bytes.
     #[cbor(n(0), with = "minicbor::bytes")]
-    pub user_name: ShortList<[u8; limits::INLINE_NAME_BYTES]>,
+    pub user_name: ShortList<u8, { limits::INLINE_NAME_BYTES }>,
     /// The address that the packet came from.
     #[n(1)]
     pub source: IpAddr,

@@ -43,7 +43,8 @@ impl Allowance {
 
 identifier!(
     /// One period in which a node has served without a quorum.
-    IsolationId, "i-"
+    IsolationId,
+    "i-"
 );
 
 /// What makes a state a fork. It is never part of the replicated state.

@@ -18,7 +18,7 @@ use crate::{
 };
 
 /// What one step has found for each login.
-pub(super) type Batch<T> = SmallVec<[T; PREFETCHED_COMMANDS]>;
+pub(super) type Batch<T> = SmallVec<T, PREFETCHED_COMMANDS>;
 
 impl State {
     /// Reads ahead what these commands will need. Worth it for a few dozen logins.

@@ -199,7 +199,7 @@ pub fn ada() -> Request {
 /// The stub puts in the client of the request.
 pub const ACCEPT: Decision = accept_at(ClientId(0));
 
-#[allow(clippy::disallowed_methods, reason = "these tests have no log")]
+#[expect(clippy::disallowed_methods, reason = "these tests have no log")]
 const fn accept_at(client: ClientId) -> Decision {
     match quorate_core::Verdict::Accept.admission(Grantee { client, user: None }) {
         Ok(admission) => Decision::Accept(admission),
