@@ -23,14 +23,17 @@ pub fn quorate() -> Result<PathBuf> {
     if let Some(named) = std::env::var_os("QUORATE_BIN") {
         return Ok(named.into());
     }
+    built("quorate").context("build it with `cargo build -p quorate`, or set QUORATE_BIN")
+}
+
+/// A file that cargo has built with the same profile as this program, by its path in the profile's directory.
+pub fn built(path: &str) -> Result<PathBuf> {
     let own = std::env::current_exe().context("cannot find the path of this process")?;
-    let beside = own
-        .ancestors()
-        .skip(1)
-        .take(2)
-        .map(|folder| folder.join("quorate"))
-        .find(|file| file.is_file());
-    beside.context("no quorate binary next to the tests: build it with `cargo build -p quorate`, or set QUORATE_BIN")
+    // A program is in that directory, and a test in its `build/PACKAGE/HASH/out`.
+    let mut files = own.ancestors().skip(1).take(5).map(|folder| folder.join(path));
+    files
+        .find(|file| file.is_file())
+        .with_context(|| format!("there is no {path} next to the tests"))
 }
 
 /// Runs `command` to its end, for at most [`limits::COMMAND`].

@@ -4,7 +4,7 @@ use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::user_names;
-use cluster_tests::{Expect, Node, otp, users, with_cluster};
+use cluster_tests::{Expect, Node, otp, process, users, with_cluster};
 
 use crate::product::backup::{create_users, path, refuse, use_codes, verify_the_device};
 use crate::root::repairs::{invite_and_join, serves};
@@ -112,10 +112,7 @@ fn an_audit_export_of_all_lost_entries_disables_again_what_the_first_one_disable
 
 /// The program from `node/examples`, which panics at [`delete_a_join_token`].
 fn planted_panic() -> Result<PathBuf> {
-    let program = std::env::current_exe()?.with_file_name("../examples/planted_panic");
-    program
-        .canonicalize()
-        .context("run `cargo build --example planted_panic` first")
+    process::built("examples/planted_panic").context("run `cargo build --example planted_panic` first")
 }
 
 fn delete_a_join_token(node: &Node) -> Result<()> {
