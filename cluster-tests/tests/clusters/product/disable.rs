@@ -78,8 +78,7 @@ fn a_disable_voids_remembered_accepts() {
 fn no_node_accepts(cluster: &Cluster, person: &mut Person) -> Result<()> {
     let (mut client, mut gateway) = (cluster.passcode_client(), cluster.gateway());
     let code = person.code();
-    for node in 0..3 {
-        let server = cluster.nodes[node].radius;
+    for (node, server) in cluster.nodes[..3].iter().map(|it| it.radius).enumerate() {
         let request = person.login_with(client.secret(), &code);
         client.send(node, Login::once(request, server))?;
         let request = person.login_with(gateway.secret(), &format!("{PASSWORD}{code}"));

@@ -21,8 +21,8 @@ fn logins_go_on_after_all_clocks_were_ahead() {
         cluster.nodes[0].stop()?;
         cluster.nodes[1].kill()?;
         cluster.nodes[2].kill()?;
-        for node in 0..3 {
-            cluster.nodes[node].clock()?.set_right()?;
+        for node in &cluster.nodes[..3] {
+            node.clock()?.set_right()?;
         }
         // One node alone cannot know which time is right, and says what to do.
         cluster.nodes[0].start()?;
@@ -92,8 +92,8 @@ fn reports_the_jump(node: &Node) -> Result<()> {
 
 /// Sets all clocks ahead, and returns the code with which `person` then logged in.
 fn log_in_an_hour_ahead(cluster: &Cluster, person: &Person) -> Result<String> {
-    for node in 0..cluster.nodes.len() {
-        cluster.nodes[node].clock()?.ahead(HOUR)?;
+    for node in &cluster.nodes {
+        node.clock()?.ahead(HOUR)?;
     }
     wait::until_ok("all nodes to use the wrong time", limits::READY, || {
         let group = json!({"groups": [format!("at-{}", otp::now_s())]});

@@ -98,9 +98,9 @@ fn a_completion_raced_to_all_nodes_gets_one_verdict() {
             let state = challenge(cluster, 0, person)?;
             let code = person.code();
             let mut racers = cluster.gateway();
-            for node in 0..3 {
+            for (at, node) in cluster.nodes[..3].iter().enumerate() {
                 let request = Request::access(racers.secret(), &person.name, code.as_bytes(), Some(&state));
-                racers.send(node, Login::once(request, cluster.nodes[node].radius))?;
+                racers.send(at, Login::once(request, node.radius))?;
             }
             for ended in racers.all_ended()? {
                 ensure!(ended.is_accept(), "{ended:?}");

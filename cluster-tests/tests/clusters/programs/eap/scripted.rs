@@ -109,7 +109,7 @@ fn trusting(
 ) -> Result<ConfigBuilder<ClientConfig, WantsClientCert>> {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(&wifi.ca_file)?)?;
-    let builder = ClientConfig::builder_with_protocol_versions(&[version]);
+    let builder = ClientConfig::builder_with_provider(quorate_tls::provider()).with_protocol_versions(&[version])?;
     Ok(builder.with_root_certificates(roots))
 }
 

@@ -114,13 +114,13 @@ fn the_power_of_all_nodes_is_cut_at_once_and_nothing_acknowledged_is_lost() {
                     took_effect(cluster, node, "a sync to be delayed", |counts| counts.held - held)?;
                 }
                 cluster.nodes.iter_mut().try_for_each(Node::kill)?;
-                for node in 0..3 {
-                    let disk = cluster.nodes[node].disk()?;
+                for node in &mut cluster.nodes[..3] {
+                    let disk = node.disk()?;
                     let lost = disk.counts().lost;
                     disk.cut_power();
-                    ensure!(disk.counts().lost > lost, "n{} had nothing to lose", node + 1);
+                    ensure!(disk.counts().lost > lost, "{} had nothing to lose", node.name);
                     disk.set(Health::Well);
-                    cluster.nodes[node].start()?;
+                    node.start()?;
                 }
                 load.wait_for_accepts(PER_SECOND)?;
             }
