@@ -56,7 +56,7 @@ impl ClusterCa {
     /// # Errors
     /// When the system provides no randomness.
     pub fn generate(cluster_id: [u8; 16]) -> Result<Self, PkiError> {
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let mut params = CertificateParams::new(Vec::new())?;
         // Clients look an authority up by its name, and hold two of one cluster during a rotation.
         let which = hex(&fingerprint(&key.subject_public_key_info())[..4]);
@@ -221,7 +221,7 @@ impl NodeKey {
     /// # Errors
     /// When the system provides no randomness.
     pub fn generate() -> Result<Self, PkiError> {
-        Ok(Self(KeyPair::generate()?))
+        Ok(Self(KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?))
     }
 
     /// Loads a key that [`NodeKey::private_key_der`] returned.

@@ -219,13 +219,13 @@ impl Certificates {
     /// A certificate for these names and addresses.
     pub fn for_names(names: &[&str]) -> Self {
         let folder = TempDir::new().expect("a temporary folder");
-        let ca_key = rcgen::KeyPair::generate().expect("a key");
+        let ca_key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         let mut ca = rcgen::CertificateParams::new(Vec::new()).expect("parameters");
         ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
         ca.distinguished_name.push(rcgen::DnType::CommonName, "Delivery tests");
         let ca_certificate = ca.self_signed(&ca_key).expect("a certificate");
         let issuer = rcgen::Issuer::new(ca, ca_key);
-        let key = rcgen::KeyPair::generate().expect("a key");
+        let key = rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).expect("a key");
         let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
         let params = rcgen::CertificateParams::new(names).expect("parameters");
         let certificate = params.signed_by(&key, &issuer).expect("a certificate");

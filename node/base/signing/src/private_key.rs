@@ -28,7 +28,10 @@ impl KeyType {
                 .to_pkcs8_der()
                 .map_err(unusable)?
                 .to_bytes(),
-            KeyType::P256 => rcgen::KeyPair::generate().map_err(unusable)?.serialize_der().into(),
+            KeyType::P256 => rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
+                .map_err(unusable)?
+                .serialize_der()
+                .into(),
         })
     }
 }

@@ -83,11 +83,15 @@ fn in_turn_resolves_on_the_callers_thread_and_stays_with_the_node_that_responded
 
 #[test]
 fn a_pinned_authority_must_have_signed_the_certificate_for_this_host() {
-    let authority = CertifiedIssuer::self_signed(CertificateParams::default(), KeyPair::generate().unwrap()).unwrap();
+    let authority = CertifiedIssuer::self_signed(
+        CertificateParams::default(),
+        KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
+    )
+    .unwrap();
     let issue = |host: &str| {
         let (params, signing_key) = (
             CertificateParams::new([host.to_owned()]).unwrap(),
-            KeyPair::generate().unwrap(),
+            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
         );
         let cert = params.signed_by(&signing_key, &authority).unwrap();
         CertifiedKey { cert, signing_key }

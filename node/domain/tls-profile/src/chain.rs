@@ -102,7 +102,7 @@ mod tests {
             if name != "leaf" {
                 params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
             }
-            (params, KeyPair::generate().unwrap())
+            (params, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap())
         });
         let all = [(&leaf, &middle), (&middle, &root), (&root, &root), (&root, &old)].map(|(own, issuer)| {
             let issuer = Issuer::from_params(&issuer.0, &issuer.1);

@@ -19,7 +19,7 @@ impl DeviceCa {
         let mut params = named(name);
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         Ok(Self {
-            issuer: CertifiedIssuer::self_signed(params, KeyPair::generate()?)?,
+            issuer: CertifiedIssuer::self_signed(params, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)?,
             folder: folder.to_owned(),
         })
     }
@@ -47,7 +47,7 @@ impl DeviceCa {
     }
 
     fn sign(&self, user: &str, params: CertificateParams) -> Result<PathBuf> {
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let file = self.folder.join(format!("{user}.pem"));
         fs::write(
             &file,

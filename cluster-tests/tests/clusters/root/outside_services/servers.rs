@@ -160,7 +160,10 @@ fn read_request(stream: &TcpStream) -> Result<(String, Vec<u8>)> {
 
 /// A CA in PEM, and its empty list in DER.
 fn revocation_list() -> Result<(String, Vec<u8>)> {
-    let (key, mut ca) = (rcgen::KeyPair::generate()?, rcgen::CertificateParams::default());
+    let (key, mut ca) = (
+        rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?,
+        rcgen::CertificateParams::default(),
+    );
     ca.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
     let list = rcgen::CertificateRevocationListParams {
         this_update: rcgen::date_time_ymd(2020, 1, 1),

@@ -73,7 +73,7 @@ impl Order {
         }
         let mut order = order?;
         validate(&mut order, peers).await?;
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let mut request = CertificateParams::new(self.names.clone())?;
         request.distinguished_name = DistinguishedName::new();
         order.finalize_csr(request.serialize_request(&key)?.der()).await?;

@@ -189,7 +189,7 @@ impl PeerService for Peers {
 
 /// The self-signed certificate of RFC 8737 section 3.
 fn proof(name: &str, digest: [u8; 32]) -> Option<Arc<CertifiedKey>> {
-    let key = KeyPair::generate().ok()?;
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).ok()?;
     let mut params = CertificateParams::new([name.to_owned()]).ok()?;
     params.custom_extensions = vec![CustomExtension::new_acme_identifier(&digest)];
     let certificate = params.self_signed(&key).ok()?.der().clone();

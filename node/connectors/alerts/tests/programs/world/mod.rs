@@ -109,7 +109,7 @@ impl Ca {
             rcgen::KeyUsagePurpose::KeyCertSign,
             rcgen::KeyUsagePurpose::DigitalSignature,
         ];
-        let issuer = CertifiedIssuer::self_signed(params, KeyPair::generate()?)?;
+        let issuer = CertifiedIssuer::self_signed(params, KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?)?;
         let folder = folder.join(name);
         fs::create_dir_all(&folder)?;
         fs::write(folder.join("ca.pem"), issuer.pem())?;
@@ -129,7 +129,7 @@ impl Ca {
             rcgen::ExtendedKeyUsagePurpose::ServerAuth,
             rcgen::ExtendedKeyUsagePurpose::ClientAuth,
         ];
-        let key = KeyPair::generate()?;
+        let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)?;
         let certificate = params.signed_by(&key, &self.issuer)?;
         let [chain_file, key_file] = ["pem", "key"].map(|ending| self.folder.join(format!("{name}.{ending}")));
         fs::write(&chain_file, certificate.pem())?;

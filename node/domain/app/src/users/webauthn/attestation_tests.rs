@@ -36,13 +36,21 @@ impl Holder {
         params.distinguished_name.push(DnType::CommonName, name);
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         change(&mut params);
-        Holder::new(params, KeyPair::generate().unwrap(), parent)
+        Holder::new(
+            params,
+            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
+            parent,
+        )
     }
 
     fn batch(parent: &Holder, change: fn(&mut CertificateParams)) -> Self {
         let mut params = batch_params();
         change(&mut params);
-        Holder::new(params, KeyPair::generate().unwrap(), Some(parent))
+        Holder::new(
+            params,
+            KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
+            Some(parent),
+        )
     }
 }
 
@@ -105,7 +113,9 @@ fn a_chain_leads_to_a_root_an_intermediate_or_the_certificate_itself() {
 
 #[test]
 fn an_anchor_is_matched_by_both_name_and_key() {
-    let key = KeyPair::generate().unwrap().serialize_pem();
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256)
+        .unwrap()
+        .serialize_pem();
     let issued = |change: fn(&mut CertificateParams)| {
         let mut params = batch_params();
         change(&mut params);
@@ -114,7 +124,11 @@ fn an_anchor_is_matched_by_both_name_and_key() {
     let batch = issued(|_| ());
     let again = issued(|it| it.serial_number = Some(9.into()));
     let renamed = issued(|it| it.distinguished_name.push(DnType::CommonName, "other"));
-    let namesake = Holder::new(batch_params(), KeyPair::generate().unwrap(), None);
+    let namesake = Holder::new(
+        batch_params(),
+        KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap(),
+        None,
+    );
     assert_eq!(anchors(&[&batch], &[&again]), Ok(1));
     assert_eq!(anchors(&[&batch], &[&renamed, &namesake]), Ok(0));
 }

@@ -28,7 +28,7 @@ fn files(label: &str, der: &[u8], other: &str) -> [Vec<u8>; 6] {
 fn server() -> (Vec<u8>, KeyPair) {
     let mut params = CertificateParams::new(["door.test".to_owned()]).unwrap();
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-    let key = KeyPair::generate().unwrap();
+    let key = KeyPair::generate_for(&rcgen::PKCS_ECDSA_P256_SHA256).unwrap();
     (params.self_signed(&key).unwrap().der().to_vec(), key)
 }
 
