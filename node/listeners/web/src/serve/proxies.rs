@@ -67,6 +67,8 @@ fn address_of(hop: &[u8]) -> Option<SocketAddr> {
 
 #[cfg(test)]
 mod tests {
+    use axum::http::HeaderValue;
+
     use super::*;
 
     const HTTP: &str = "10.0.1.1:9";
@@ -92,7 +94,10 @@ mod tests {
         ] {
             let mut headers = HeaderMap::new();
             for line in lines {
-                headers.append("x-forwarded-for", line.parse().expect("a header"));
+                headers.append(
+                    "x-forwarded-for",
+                    HeaderValue::from_bytes(line.as_bytes()).expect("a header"),
+                );
             }
             let origin = proxies().origin_of_request(&headers, from.parse().expect("an address"));
             assert_eq!(origin.to_string(), expected, "{lines:?}");
