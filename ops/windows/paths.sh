@@ -2,9 +2,8 @@
 # The locations that the scripts in this directory share. Source it from the top of the repository.
 
 TARGET=x86_64-pc-windows-gnu
-RUST_VERSION=$(rustc --version | cut -d' ' -f2)
 TARGET_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
-SYSROOT=$TARGET_DIR/windows-sysroot-$RUST_VERSION
+DEBIAN_RUST=$TARGET_DIR/debian-rust
 COMPILED=$TARGET_DIR/$TARGET/agent
 OUT=$TARGET_DIR/windows
 
