@@ -2,8 +2,8 @@
 //!
 //! Errors appear in a field of the tile. A status text would replace the tile with a page that has only an OK button.
 
-use std::cell::{Cell, RefCell};
-use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 
 use quorate_logon::Logon;
 use windows::Win32::Foundation::{E_INVALIDARG, E_NOTIMPL, NTSTATUS};
@@ -14,39 +14,48 @@ use windows_core::{BOOL, IUnknownImpl, PCWSTR, PWSTR, Ref, Result, implement};
 use super::layout::Part;
 use super::memory::{self, Serialization};
 use super::tile::Tile;
-use super::{guard, picture};
+use super::{guard, lock, picture, store};
 use crate::system::accounts;
 use crate::wide;
 
 #[implement(ICredentialProviderCredential, Agile = false)]
 pub struct Credential {
     pub tile: Arc<Tile>,
-    events: RefCell<Option<ICredentialProviderCredentialEvents>>,
+    events: Mutex<Option<Events>>,
     /// Whether LogonUI has already been told to submit the tile.
-    announced: Cell<bool>,
+    announced: AtomicBool,
     /// Whether the picture that LogonUI last received is a QR code.
-    shows_qr: Cell<bool>,
+    shows_qr: AtomicBool,
 }
+
+/// LogonUI's callback for the fields, between `Advise` and `UnAdvise`.
+#[derive(Clone)]
+struct Events(ICredentialProviderCredentialEvents);
+
+// SAFETY: the provider is registered for a single-threaded apartment, and a credential is not agile. So COM calls and
+// releases it only on the thread that gave it this callback. The polling thread never sees a credential.
+unsafe impl Send for Events {}
 
 impl Credential {
     pub fn new(tile: Arc<Tile>) -> Self {
         Self {
             tile,
-            events: RefCell::default(),
-            announced: Cell::default(),
-            shows_qr: Cell::default(),
+            events: Mutex::default(),
+            announced: AtomicBool::default(),
+            shows_qr: AtomicBool::default(),
         }
     }
 
     /// Whether LogonUI should submit the tile without waiting for the user.
     pub fn announce_submit(&self) -> bool {
-        self.announced.set(self.tile.screen().auto_submit);
-        self.announced.get()
+        let submit = self.tile.screen().auto_submit;
+        self.announced.store(submit, Ordering::Relaxed);
+        submit
     }
 
     fn picture(&self) -> Result<HBITMAP> {
         let qr = self.tile.screen().qr;
-        self.shows_qr.set(qr.is_some());
+        self.shows_qr.store(qr.is_some(), Ordering::Relaxed);
         qr.as_deref().map_or_else(picture::mark, picture::qr_code)
     }
 }
@@ -54,14 +63,14 @@ impl Credential {
 impl Credential_Impl {
     fn act<T>(&self, action: impl FnOnce(&mut Logon) -> T) -> Option<T> {
         let result = self.tile.act(action);
-        self.announced.set(false);
+        self.announced.store(false, Ordering::Relaxed);
         self.redraw();
         result
     }
 
     /// Sends every field to LogonUI. A field that it refuses does not stop the others, or the logon.
     fn redraw(&self) {
-        let Some(events) = self.events.borrow().clone() else {
+        let Some(Events(events)) = lock(&self.events).clone() else {
             return;
         };
         let (this, screen) = (self.to_interface::<ICredentialProviderCredential>(), self.tile.screen());
@@ -71,7 +80,7 @@ impl Credential_Impl {
             unsafe {
                 let _ = events.SetFieldState(&this, id, part.state(&screen));
                 let _ = match part {
-                    Part::Picture if self.shows_qr.get() == screen.qr.is_some() => Ok(()),
+                    Part::Picture if self.shows_qr.load(Ordering::Relaxed) == screen.qr.is_some() => Ok(()),
                     Part::Picture => self
                         .picture()
                         .and_then(|bitmap| events.SetFieldBitmap(&this, id, bitmap)),
@@ -89,14 +98,14 @@ impl Credential_Impl {
 impl ICredentialProviderCredential_Impl for Credential_Impl {
     fn Advise(&self, events: Ref<ICredentialProviderCredentialEvents>) -> Result<()> {
         guard(|| {
-            self.events.replace(events.cloned());
+            store(&self.events, events.cloned().map(Events));
             Ok(())
         })
     }
 
     fn UnAdvise(&self) -> Result<()> {
         guard(|| {
-            self.events.take();
+            store(&self.events, None);
             Ok(())
         })
     }
@@ -105,7 +114,7 @@ impl ICredentialProviderCredential_Impl for Credential_Impl {
         guard(|| {
             // The screen may have changed while there was no callback, for example in `ReportResult`.
             self.redraw();
-            Ok((!self.announced.get() && self.announce_submit()).into())
+            Ok((!self.announced.load(Ordering::Relaxed) && self.announce_submit()).into())
         })
     }
 

@@ -17,7 +17,7 @@ mod tile;
 
 use std::ffi::c_void;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::{process, ptr};
+use std::{mem, process, ptr};
 
 use quorate_logon::{FILTER_ID, PROVIDER_ID, Scenario};
 use windows::Win32::Foundation::*;
@@ -105,6 +105,11 @@ fn guard<T>(body: impl FnOnce() -> Result<T>) -> Result<T> {
 /// Locks a value that a panic cannot leave invalid.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// Stores a value, and drops the previous one after unlocking, because releasing an interface calls LogonUI.
+fn store<T>(mutex: &Mutex<T>, value: T) {
+    let _previous = mem::replace(&mut *lock(mutex), value);
 }
 
 /// The provider and the filter share this, so the filter never hides other tiles where there is no Quorate tile.

@@ -1,7 +1,6 @@
 //! The provider: tells LogonUI which fields and which tile there are.
 
-use std::cell::RefCell;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use quorate_logon::Scenario;
 use windows::Win32::Foundation::{E_INVALIDARG, E_NOTIMPL, E_UNEXPECTED, S_FALSE};
@@ -12,26 +11,26 @@ use super::credential::Credential;
 use super::layout::Part;
 use super::memory::{self, Serialization};
 use super::tile::{Listener, Tile};
-use super::{guard, pin_library, scenario};
+use super::{guard, lock, pin_library, scenario, store};
 use crate::system::{self, accounts, sessions};
 
 #[implement(ICredentialProvider, Agile = false)]
 #[derive(Default)]
 pub struct Provider {
-    credential: RefCell<Option<ComObject<Credential>>>,
+    credential: Mutex<Option<ComObject<Credential>>>,
     listener: Arc<Listener>,
 }
 
 impl Provider {
     fn credential(&self) -> Result<ComObject<Credential>> {
-        self.credential.borrow().clone().ok_or_else(|| E_UNEXPECTED.into())
+        lock(&self.credential).clone().ok_or_else(|| E_UNEXPECTED.into())
     }
 }
 
 impl ICredentialProvider_Impl for Provider_Impl {
     fn SetUsageScenario(&self, usage: CREDENTIAL_PROVIDER_USAGE_SCENARIO, flags: u32) -> Result<()> {
         guard(|| {
-            self.credential.take();
+            store(&self.credential, None);
             let context = sessions::context(scenario(usage, flags).ok_or(E_NOTIMPL)?)?;
             let agent = system::agent();
             if !agent.offers(context.scenario, context.remote) {
@@ -39,7 +38,7 @@ impl ICredentialProvider_Impl for Provider_Impl {
             }
             pin_library()?;
             let tile = Tile::new(agent, context, self.listener.clone());
-            self.credential.replace(Some(ComObject::new(Credential::new(tile))));
+            store(&self.credential, Some(ComObject::new(Credential::new(tile))));
             Ok(())
         })
     }

@@ -12,7 +12,7 @@ use windows::Win32::UI::Shell::ICredentialProviderEvents;
 use zeroize::Zeroizing;
 
 use super::layout::{INPUTS, Part};
-use super::lock;
+use super::{lock, store};
 use crate::system::event_log::catch_panic;
 
 pub struct Tile {
@@ -147,7 +147,7 @@ unsafe impl Sync for Listener {}
 
 impl Listener {
     pub fn set(&self, callback: Option<(ICredentialProviderEvents, usize)>) {
-        let _released_after_unlocking = mem::replace(&mut *lock(&self.0), callback);
+        store(&self.0, callback);
     }
 
     /// Makes LogonUI read the tile again, and ask whether to submit it.

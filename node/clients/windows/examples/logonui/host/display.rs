@@ -1,6 +1,6 @@
 //! What the user would see. Like LogonUI, it reads a tile once and then learns of changes only through its callback.
 
-use std::cell::RefCell;
+use std::sync::{Mutex, MutexGuard};
 
 use serde_json::{Map, Value, json};
 use windows::Win32::Foundation::{E_INVALIDARG, E_NOTIMPL, HWND};
@@ -13,7 +13,7 @@ type Sender<'a> = Ref<'a, ICredentialProviderCredential>;
 
 #[implement(ICredentialProviderCredentialEvents, Agile = false)]
 #[derive(Default)]
-pub struct Display(RefCell<Vec<Field>>);
+pub struct Display(Mutex<Vec<Field>>);
 
 #[derive(Default)]
 struct Field {
@@ -27,7 +27,7 @@ struct Field {
 
 impl Display {
     pub fn read(&self, provider: &ICredentialProvider, credential: &ICredentialProviderCredential) -> Result<()> {
-        self.0.take();
+        self.fields().clear();
         // SAFETY: the provider returns descriptors and strings from COM's allocator. Each is copied, then freed.
         unsafe {
             let take = |text: PWSTR| text.to_string().inspect(|_| CoTaskMemFree(Some(text.0.cast())));
@@ -46,7 +46,7 @@ impl Display {
                     CPFT_SUBMIT_BUTTON => field.beside = credential.GetSubmitButtonValue(id)?,
                     _ => field.text = take(credential.GetStringValue(id)?)?,
                 }
-                self.0.borrow_mut().push(field);
+                self.fields().push(field);
             }
             assert!(credential.GetStringValue(u32::MAX).is_err() && provider.GetFieldDescriptorAt(u32::MAX).is_err());
         }
@@ -56,7 +56,7 @@ impl Display {
     /// Types into the visible text box with this label, and returns its ID.
     pub fn enter(&self, label: &str, text: &str) -> u32 {
         let id = self.find(|field| field.label == label);
-        self.0.borrow_mut()[id as usize].text = text.to_owned();
+        self.fields()[id as usize].text = text.to_owned();
         id
     }
 
@@ -66,15 +66,14 @@ impl Display {
 
     fn find(&self, wanted: impl Fn(&Field) -> bool) -> u32 {
         let position = self
-            .0
-            .borrow()
+            .fields()
             .iter()
             .position(|field| field.state != CPFS_HIDDEN && wanted(field));
         position.unwrap_or_else(|| panic!("no such field in {}", self.describe())) as u32
     }
 
     pub fn describe(&self) -> Value {
-        let fields = self.0.borrow();
+        let fields = self.fields();
         let visible = |kind| {
             fields
                 .iter()
@@ -92,9 +91,12 @@ impl Display {
         })
     }
 
+    fn fields(&self) -> MutexGuard<'_, Vec<Field>> {
+        self.0.lock().expect("invariant: a panic ends this program")
+    }
+
     fn change(&self, id: u32, change: impl FnOnce(&mut Field)) -> Result<()> {
-        self.0
-            .borrow_mut()
+        self.fields()
             .get_mut(id as usize)
             .map(change)
             .ok_or_else(|| E_INVALIDARG.into())

@@ -77,7 +77,7 @@ impl Input {
             String::new()
         } else {
             // SAFETY: the DLL passes null or a string that ends in zero.
-            unsafe { self.0.to_hstring() }.to_string()
+            unsafe { self.0.to_hstring() }.to_string_lossy()
         }
     }
 }
