@@ -3,7 +3,6 @@
 
 TARGET=x86_64-pc-windows-gnu
 TARGET_DIR=$(realpath -m "${CARGO_TARGET_DIR:-target}")
-DEBIAN_RUST=$TARGET_DIR/debian-rust
 COMPILED=$TARGET_DIR/$TARGET/agent
 OUT=$TARGET_DIR/windows
 
