@@ -1,6 +1,8 @@
 //! Changes of the membership under load, through which voters, witnesses and replicas sleep.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
@@ -158,7 +160,9 @@ impl Run {
             Change::JoinReplica => JoinAs::Replica,
             Change::Promote | Change::Demote | Change::Remove => {
                 self.excused = (change == Change::Remove).then_some(id);
-                self.world.spawn(member, |parts| order(parts, change, NodeId(id)));
+                let is_complete = self.is_change_complete.clone();
+                self.world
+                    .spawn(member, |parts| order(parts, change, NodeId(id), is_complete));
                 return Ok(());
             }
         };
@@ -187,6 +191,7 @@ impl Run {
             run.world.statuses().filter(|status| is_awake(status.id)).all(is_done)
         })?;
         ensure!(is_complete, "change_completes: node {id}; {}", self.describe());
+        std::mem::take(&mut self.is_change_complete).store(true, Ordering::Relaxed);
         if let Some(id) = self.excused.take() {
             self.world.crash(id as usize - 1);
             self.members.remove(&id);
@@ -203,8 +208,9 @@ impl Run {
     }
 }
 
-/// Repeats an operator's command until it succeeds.
-async fn order(parts: Parts, change: Change, node: NodeId) {
+/// Repeats an operator's command until it succeeds, or the operator sees at other nodes that it has taken effect.
+/// A later repeat could undo the next change.
+async fn order(parts: Parts, change: Change, node: NodeId, is_complete: Arc<AtomicBool>) {
     let once = async || match change {
         Change::Promote => parts.nodes.promote(ROOT, node).await,
         Change::Demote => parts.nodes.demote(ROOT, node).await,
@@ -213,7 +219,7 @@ async fn order(parts: Parts, change: Change, node: NodeId) {
             parts.admin.cluster.remove_node(ROOT, node, &resilience).await.map(drop)
         }
     };
-    while once().await.is_err() {
+    while !is_complete.load(Ordering::Relaxed) && once().await.is_err() {
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
 }

@@ -11,6 +11,8 @@ mod outage;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 use anyhow::{Error, Result, bail};
 use quorate_core::Level;
@@ -67,6 +69,8 @@ struct Run {
     asleep: BTreeSet<u64>,
     /// A node that is being removed, or whose join was interrupted, and so need not serve.
     excused: Option<u64>,
+    /// Tells the command of the current change of the membership that it need not be repeated.
+    is_change_complete: Arc<AtomicBool>,
 }
 
 impl Run {
@@ -93,6 +97,7 @@ impl Run {
             members: (1..=FOUNDERS).collect(),
             asleep: BTreeSet::new(),
             excused: None,
+            is_change_complete: Arc::default(),
         })
     }
 
