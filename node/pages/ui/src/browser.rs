@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 use crate::limits::{self, UPLOAD_EXCESS_BYTES};
 use crate::parts::HiddenFields;
 use crate::text::{Language, Reader};
-use crate::{Bundle, Frame, Refused, kept, protect};
+use crate::{Bundle, Frame, Refused, kept, multipart, protect};
 
 /// What a browser asks for.
 pub struct Browser {
@@ -103,9 +103,7 @@ impl Browser {
         };
         let mut room = limits::FORM_BYTES + upload_bytes;
         let excess = if upload_bytes > 0 { UPLOAD_EXCESS_BYTES } else { 0 };
-        let size = multer::SizeLimit::new().whole_stream((room + excess) as u64);
-        let constraints = multer::Constraints::new().size_limit(size);
-        let mut parts = multer::Multipart::with_constraints(body.into_data_stream(), boundary, constraints);
+        let mut parts = multipart::parts(body, boundary, room + excess);
         for _ in 0..limits::FIELDS {
             let Some(mut part) = parts.next_field().await.map_err(unreadable)? else {
                 return Ok(());

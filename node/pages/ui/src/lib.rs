@@ -26,6 +26,7 @@ pub mod handover;
 pub mod kept;
 pub mod layout;
 pub mod limits;
+mod multipart;
 mod pages;
 pub mod parts;
 pub mod password_rules;
