@@ -34,8 +34,6 @@ const SECOND_STORM_MS: u64 = 3_000;
 const JOURNEYS_START_MS: u64 = STORM_MS * 2 / 3;
 /// How long the cluster may take to recover, in simulated ms.
 const HEAL_MS: u64 = 15_000;
-/// How long followers may take to apply the last entry once the load has stopped, in simulated ms.
-const CATCH_UP_MS: u64 = 2_000;
 /// Mean time between two faults, in ms.
 const FAULT_PAUSE_MS: u64 = 310;
 /// How long a node is cut off, in ms. Other faults end before a request gives up waiting for a quorum.
@@ -255,10 +253,18 @@ impl Run {
         let mut served = Vec::from_iter(self.world.hosts.iter().map(|host| host.is_witness()));
         let mut enabled = false;
         let mut user = 0;
-        while self.world.now_ms() < end_ms && !self.has_recovered(&served) {
-            let now_ms = self.world.now_ms();
+        while self.world.now_ms() < end_ms {
+            let (now_ms, has_recovered) = (self.world.now_ms(), self.has_recovered(&served));
+            if has_recovered && self.has_converged() {
+                break;
+            }
             if now_ms.is_multiple_of(2_000) {
                 self.world.readmit_last();
+            }
+            if has_recovered {
+                // Distant followers apply an entry half a round trip after the leader, so load would keep them behind.
+                self.tick(false)?;
+                continue;
             }
             if now_ms.is_multiple_of(1_000) {
                 // Users who were disabled or locked out during the faults may log in again.
@@ -276,7 +282,6 @@ impl Run {
             self.tick(false)?;
             self.note_served(&mut served, end_ms - HEAL_MS);
         }
-        self.let_followers_catch_up()?;
         let not_recovered = |why: &str| Err(format!("not recovered: {why}; {}", self.describe()));
         if !served.iter().all(|served| *served) {
             return not_recovered(&format!("nodes that serve logins: {served:?}"));
@@ -304,21 +309,11 @@ impl Run {
         self.journeys.at_rest(&self.world, audit)
     }
 
-    /// Distant followers apply an entry half a round trip after the leader, so a steady load keeps them behind.
-    fn let_followers_catch_up(&mut self) -> Result<(), String> {
-        let end_ms = self.world.now_ms() + CATCH_UP_MS;
-        while self.world.now_ms() < end_ms && !self.has_converged() {
-            self.tick(false)?;
-        }
-        Ok(())
-    }
-
     /// Remembered verdicts are served even while the log's time is ahead, so that has to be waited for, too.
     fn has_recovered(&self, served: &[bool]) -> bool {
         served.iter().all(|served| *served)
             && self.journeys.are_waiting_for_rest()
             && self.is_upgraded()
-            && self.has_converged()
             && invariants::rotation_ends::check(&self.world).is_ok()
             && !self.witness_leads()
             && invariants::time_is_true::check(&self.world).is_ok()
