@@ -307,6 +307,10 @@ pub const YIELD_PAUSE_MS: u64 = 2_000;
 /// The longest such pause, in milliseconds.
 pub const YIELD_PAUSE_MAX_MS: u64 = 60_000;
 
+/// How far the silence of such an attempt grows, in milliseconds. If no other leader can be elected, a RADIUS client's
+/// third try still comes after it.
+pub const YIELD_SILENCE_MAX_MS: u64 = 5_000;
+
 /// How recently a voter must have answered a stalled leader to count as a possible voter for its successor, in
 /// milliseconds. On a bad link, many probes in a row fail.
 pub const YIELD_HEARD_MS: u64 = 30_000;

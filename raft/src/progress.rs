@@ -172,11 +172,15 @@ impl Observer {
         let is_due = self.yielded.is_none_or(|(until, pause)| now >= until + pause);
         if is_due && shared.leads() && should_be_replaced(shared) {
             tracing::warn!("a majority cannot commit through this leader; letting the other voters elect another");
-            let pause = self
-                .yielded
-                .map_or(first, |(_, pause)| Backoff::new(first, longest).after(pause));
+            let last_pause = self.yielded.map(|(_, pause)| pause);
+            let pause = last_pause.map_or(first, |pause| Backoff::new(first, longest).after(pause));
             // One lease to run out, one for better nodes to have their turn, and one for the election.
-            self.yielded = Some((now + 3 * shared.lease(), pause));
+            let usual = 3 * shared.lease();
+            // The others may have longer leases: a voter whose probes fail keeps the round trip that it measured last.
+            let longer = last_pause
+                .unwrap_or_default()
+                .min(Duration::from_millis(limits::YIELD_SILENCE_MAX_MS));
+            self.yielded = Some((now + usual.max(longer), pause));
         }
         self.yielded.is_some_and(|(until, _)| now < until)
     }

@@ -239,6 +239,39 @@ fn a_flood_of_commands_does_not_make_any_node_unable_to_commit() {
 }
 
 #[test]
+fn a_leader_that_no_voter_can_call_is_replaced_although_they_remember_a_slow_line() {
+    for delay_ms in [0, 120, 200] {
+        let mut scenario = Scenario::of(3);
+        let (led, followers) = (scenario.leader(), scenario.followers());
+        let slow = Conditions {
+            delay_ms: delay_ms..delay_ms + 2,
+            ..Conditions::default()
+        };
+        for follower in &followers {
+            scenario.set_link(led.0, *follower, &slow);
+        }
+        scenario.pass(3_000);
+        assert_eq!(scenario.leader(), led);
+
+        // Only the leader can still measure the round trip, so its lease becomes shorter than those of the others.
+        scenario.world.net.clear_conditions();
+        let answers_only = Conditions {
+            largest_bytes: 0,
+            ..Conditions::default()
+        };
+        for follower in &followers {
+            scenario
+                .world
+                .net
+                .set_conditions(*follower, led.0, answers_only.clone());
+        }
+        scenario.pass(25_000);
+        assert!(followers.contains(&scenario.leader().0), "{delay_ms} ms");
+        assert!(scenario.can_write(followers[0]), "{delay_ms} ms");
+    }
+}
+
+#[test]
 fn a_leader_whose_heartbeats_get_through_but_no_entries_is_replaced() {
     let mut scenario = Scenario::of(3);
     let ((leader, _), followers) = (scenario.leader(), scenario.followers());
