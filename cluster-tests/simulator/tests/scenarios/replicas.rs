@@ -77,13 +77,22 @@ impl Scenario {
 mod extended {
     use super::*;
 
+    /// Flushes of random length would differ by more than the delay that the test looks for.
+    fn with_steady_disks(replicas: u64) -> Scenario {
+        let scenario = Scenario::with_replicas(replicas);
+        for host in &scenario.world.hosts {
+            host.disk.set_flush_ms(4);
+        }
+        scenario
+    }
+
     #[test]
     #[ignore = "simulates 23 nodes: run ops/test --all"]
     fn twenty_replicas_on_poor_links_delay_neither_logins_nor_failover() {
-        let mut alone = Scenario::with_replicas(0);
+        let mut alone = with_steady_disks(0);
         let usual_ms = alone.six_logins_ms(alone.leader().0);
 
-        let mut scenario = Scenario::with_replicas(20);
+        let mut scenario = with_steady_disks(20);
         let replicas = Vec::from_iter(4..24);
         let poor = Conditions {
             delay_ms: 280..320,
