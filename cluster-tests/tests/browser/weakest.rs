@@ -1,7 +1,7 @@
 //! The weakest ways in, and the warnings about changes that weaken them.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Person, api::Api, limits, users, wait};
+use cluster_tests::{Expect, Person, api::Api, limits, users, wait};
 use serde_json::json;
 
 use crate::harness::{ENTER, Stage, play};
@@ -89,9 +89,10 @@ fn the_weakness_that_exposes_most_users_is_closed_in_four_steps() {
         stage.sign_in("admin")?;
         an_ordinary_afternoon(&api)?;
         let task = "A single credential is enough for 14 users at remote-vpn.";
+        // Home does not wait for the search.
         wait::until_ok("the task on Home", limits::PAGE, || {
             stage.open("/")?;
-            stage.see(task)
+            stage.text()?.must_have([task])
         })?;
         stage.inspect("weakest-dashboard")?;
         stage.click(task)?;

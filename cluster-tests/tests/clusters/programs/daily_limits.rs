@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use cluster_tests::users::{self, PASSWORD};
-use cluster_tests::{Cluster, limits, wait, with_cluster};
+use cluster_tests::{Cluster, limits, process, wait, with_cluster};
 use quorate_gateways::mail_server;
 use serde_json::json;
 
@@ -28,7 +28,10 @@ fn invitations_leave_room_for_codes_and_the_rest_wait_visibly() {
             api.add_token(&format!("u{number}"), &address)?;
         }
 
-        let said = node.cli("invitation send --everybody")?;
+        let send = node.command(&["invitation", "send", "--everybody"])?;
+        let output = process::finish_within(limits::CHORE, send, None)?;
+        ensure!(output.status.success(), "{}", process::text(&output));
+        let said = String::from_utf8(output.stdout)?;
         let is_queued = |line: &&str| line.starts_with('u') && line.contains("queued");
         let (sent, queued) = (server.recorded().len(), said.lines().filter(is_queued).count());
         ensure!(
