@@ -3,8 +3,9 @@
 //!
 //! openraft's own timer and lease are fixed at the start, so both are out of use. Its pre-vote is too: it knows nothing
 //! of disks and lost entries, and releases before 0.4 do not speak it. A node first asks the others whether they would
-//! vote for it, which changes nothing anywhere. They refuse while they hear a leader. So a node that is cut off, from
-//! all others or only from the leader, does not raise the term, and a node that starts or returns deposes no leader.
+//! vote for it, which changes nothing anywhere. They refuse while they hear a leader that is not stalled. So a node
+//! that is cut off, from all others or only from the leader, does not raise the term, and a node that starts or returns
+//! deposes no leader.
 //!
 //! The timer waits for one lease without a leader plus a short delay, which differs by node and attempt so that two
 //! nodes seldom campaign at once. The delay is not random: a simulation must be able to repeat it.
@@ -89,12 +90,20 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
     let (lease, spread) = (shared.lease(), shared.timers().spread(shared.peers.farthest()));
     let spread_ms = u64::try_from(spread.as_millis()).unwrap_or(u64::MAX);
     let apart = Duration::from_millis(delay_ms(shared.id, attempt, spread_ms));
-    let heard = shared.gate.heard() + lease;
+    let ended = lease_end(shared);
     // The successor of a hand-over campaigns after one lease, and has another to win.
-    let awaited = shared.gate.hand_over().map_or(heard, |at| heard.max(at + 2 * lease));
+    let awaited = shared.gate.hand_over().map_or(ended, |at| ended.max(at + 2 * lease));
     // Better nodes have their turn first.
     let last = lease * u32::from(rank::hears_a_better(shared));
     awaited.max(election.unwrap_or(awaited)) + apart + last
+}
+
+/// Until when this node keeps to its leader. Silence alone would not end the lease of a stalled one: on a lossy line,
+/// its earlier heartbeats keep arriving.
+fn lease_end(shared: &Shared) -> Instant {
+    let end = shared.gate.heard() + shared.lease();
+    let stalled = shared.leader().and_then(|leader| shared.gate.stalled_since(leader));
+    stalled.map_or(end, |since| since.min(end))
 }
 
 /// The shorter of two draws. Under load, often only one follower has the last entries and can win, because the other
@@ -149,7 +158,7 @@ pub fn would_vote(shared: &Shared, candidate: u64, last: Option<LogId>) -> bool 
     let led = if shared.leads() {
         !shared.gate.is_out_of_touch()
     } else {
-        shared.gate.heard().elapsed() <= shared.lease()
+        Instant::now() <= lease_end(shared)
     };
     // With a stalled disk, the vote could not be saved and so not be sent.
     let may_vote = shared.gate.may_vote_for(last) && !shared.disk.is_stuck();

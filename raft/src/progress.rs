@@ -145,7 +145,10 @@ impl Observer {
                 *awaited = (next, Instant::now());
             }
         }
-        self.log(blocked(shared));
+        let blocked = blocked(shared);
+        let follows_stalled = !leads && blocked == Some(Blocked::LeaderStalled);
+        shared.gate.note_stalled(shared.leader().filter(|_| follows_stalled));
+        self.log(blocked);
     }
 
     fn log(&mut self, blocked: Option<Blocked>) {

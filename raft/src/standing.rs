@@ -53,6 +53,8 @@ struct State {
 
     floor: Acknowledged,
     heard: Instant,
+    /// The leader that says that it is stalled, and since when.
+    stalled: Option<(u64, Instant)>,
     hand_over: Option<Instant>,
 }
 
@@ -71,6 +73,7 @@ impl Gate {
                 floor: Acknowledged::default(),
                 // A node that starts waits for a leader first.
                 heard: Instant::now(),
+                stalled: None,
                 hand_over: None,
             }),
         }
@@ -140,6 +143,18 @@ impl Gate {
     /// Records that a leader was heard, now.
     pub fn note_leader(&self) {
         self.state.lock().heard = Instant::now();
+    }
+
+    /// Since when this leader has been saying that it is stalled.
+    pub fn stalled_since(&self, leader: u64) -> Option<Instant> {
+        let (stalled, since) = self.state.lock().stalled?;
+        (stalled == leader).then_some(since)
+    }
+
+    /// Records which leader says so now, if any.
+    pub fn note_stalled(&self, leader: Option<u64>) {
+        let stalled = leader.map(|leader| (leader, self.stalled_since(leader).unwrap_or_else(Instant::now)));
+        self.state.lock().stalled = stalled;
     }
 
     /// When a leader last announced that it hands over to another node.

@@ -272,6 +272,28 @@ fn a_leader_that_no_voter_can_call_is_replaced_although_they_remember_a_slow_lin
 }
 
 #[test]
+fn a_stalled_leader_is_replaced_although_its_heartbeats_keep_arriving_late() {
+    for resent_permille in [700, 750, 800, 850] {
+        let mut scenario = Scenario::of(3);
+        let ((leader, _), followers) = (scenario.leader(), scenario.followers());
+        let late_heartbeats_only = Conditions {
+            largest_bytes: 48,
+            resent_permille,
+            ..Conditions::default()
+        };
+        let net = &scenario.world.net;
+        for follower in &followers {
+            net.set_conditions(leader, *follower, late_heartbeats_only.clone());
+        }
+        scenario.pass(3_000);
+        scenario.can_write(leader);
+        scenario.pass(3_000);
+        let is_replaced = scenario.leaders().iter().any(|(id, _)| followers.contains(id));
+        assert!(is_replaced, "{resent_permille} of 1,000 packets lost");
+    }
+}
+
+#[test]
 fn a_leader_whose_heartbeats_get_through_but_no_entries_is_replaced() {
     let mut scenario = Scenario::of(3);
     let ((leader, _), followers) = (scenario.leader(), scenario.followers());
