@@ -29,6 +29,7 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
     let replication = metrics.replication.unwrap_or_default();
     let lag = replication.into_iter().filter(|(id, _)| *id != shared.id);
     let distrusted = !progress::is_led(shared) && shared.network.meets_another_ca();
+    let applied = metrics.last_applied.as_ref().map(stored_log_id);
     RaftStatus {
         id: shared.id,
         role: role_of(metrics.state),
@@ -36,8 +37,9 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         since_campaign: shared.log_gauges.campaigned.lock().map(|at| at.elapsed()),
         leader: shared.leader(),
         last_log: shared.log.last(),
-        committed: shared.committed(),
-        applied: metrics.last_applied.as_ref().map(stored_log_id),
+        // The engine announces no commit for the entries in a snapshot.
+        committed: shared.committed().max(applied),
+        applied,
         snapshot: metrics.snapshot.as_ref().map(stored_log_id),
         purged: metrics.purged.as_ref().map(stored_log_id),
         voters: membership.voter_ids().collect(),

@@ -199,6 +199,26 @@ fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
 }
 
 #[test]
+fn a_replica_that_has_caught_up_by_a_snapshot_reports_it_as_committed() {
+    let mut scenario = Scenario::with_replicas(1);
+    scenario.world.crash(scenario.index(4));
+    let (leader, _) = scenario.leader();
+    let user = scenario.users[0];
+    // The log is purged in steps of 256 entries.
+    for _ in 0..300 {
+        let write = |parts: Parts| async move { parts.admin.users.enable_user(ROOT, user, None).await };
+        scenario.ask(leader, 50, write).unwrap().unwrap();
+    }
+    scenario.world.snapshot(scenario.index(leader));
+    scenario.pass(1_000);
+    scenario.world.start_id(4);
+    scenario.pass(9_000);
+    let status = scenario.status(4);
+    assert_eq!(status.counters.snapshots_received, 1);
+    assert_eq!(status.committed, scenario.status(leader).committed);
+}
+
+#[test]
 fn a_replica_with_a_full_disk_is_sent_no_entries_until_it_has_space() {
     let mut scenario = Scenario::with_replicas(1);
     let requested = |scenario: &mut Scenario| {
