@@ -149,8 +149,12 @@ impl History {
             (false, true) => first.asked_ms.min(self.logins[then.login].begun_ms),
             (false, false) => first.asked_ms.min(then.asked_ms),
         };
-        let between = since_ms..=then.at_ms;
-        !self.jumps.iter().any(|jump_ms| between.contains(jump_ms))
+        !self.has_jumped(since_ms..=then.at_ms)
+    }
+
+    /// Whether the cluster's time has jumped ahead in this period.
+    pub fn has_jumped(&self, period_ms: RangeInclusive<u64>) -> bool {
+        self.jumps.iter().any(|jump_ms| period_ms.contains(jump_ms))
     }
 
     /// Whether the challenge that this login answers may be void, because its key was retired or its scope has changed.

@@ -35,7 +35,11 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
             }
         }
         let said = *first.entry(question).or_insert(answer);
-        if said.decision != answer.decision && history.remembers(said, answer) {
+        // A jump of the clocks can age a spent conversation so much that it expires between the two tries.
+        let has_expired = said.decision == Decision::Reject(Reason::ConversationSpent)
+            && answer.decision == Decision::Reject(Reason::ConversationExpired)
+            && history.has_jumped(history.logins[question.0].begun_ms..=answer.at_ms);
+        if said.decision != answer.decision && history.remembers(said, answer) && !has_expired {
             return Err(format!("first {said:?}, then {answer:?}"));
         }
     }
