@@ -53,7 +53,8 @@ fn invitations_leave_room_for_codes_and_the_rest_wait_visibly() {
 #[test]
 fn a_mailbox_over_its_quota_is_down_and_no_prompt_claims_a_code() {
     with_cluster(1, |cluster| {
-        let server = mail_server(&["--quota", "0"], None);
+        // If it accepted the notice of the new token, the gateway would be up again.
+        let server = mail_server(&["--quota", "0", "--notices"], None);
         prepare(cluster, server.port("port"))?;
         let node = &cluster.nodes[0];
         wait::until_ok("the gateway to be down", limits::READY, || {
