@@ -24,8 +24,10 @@ pub struct Resilience {
     configurations: Vec<BTreeSet<NodeId>>,
     /// The ends of each broken link. They cannot vote for each other, so only one of them counts.
     broken_links: Vec<[NodeId; 2]>,
-    /// Whether the node that asks has a quorum. Only [`Outlook`] relies on this and on the next field.
+    /// Whether the node that asks has a quorum. Only [`Outlook`] relies on this and on the next fields.
     has_quorum: bool,
+    /// Whether a majority of the voters agree on the time.
+    clocks_agree: bool,
     /// Whether a replica is known to serve logins.
     is_served_by_replica: bool,
 }
@@ -107,6 +109,7 @@ impl Resilience {
             configurations,
             broken_links: broken.map(|link| link.ends).collect(),
             has_quorum: status.has_quorum,
+            clocks_agree: status.clock.agreed,
             is_served_by_replica: replicas.any(|replica| condition(replica).serves),
         }
     }
@@ -356,6 +359,7 @@ mod tests {
             configurations,
             broken_links: Vec::new(),
             has_quorum: true,
+            clocks_agree: true,
             is_served_by_replica: false,
         }
     }

@@ -42,7 +42,13 @@ impl Resilience {
             at_least,
             why: msg::reports_are_late(self.names(|voter| voter.condition.contact == Contact::Late)),
         };
+        let missing = self.names(|voter| voter.condition.contact != Contact::Reported);
         match (self.tolerated_failures(), at_best.tolerated_failures()) {
+            // A node that starts then waits for the clocks of all voters before it campaigns.
+            (Ok(1..), _) if !self.clocks_agree && !missing.is_empty() => Outlook::Unknown {
+                at_least: 0,
+                why: msg::restart_needs_clocks_of(missing),
+            },
             (Ok(least), Ok(most)) if least < most => late(least),
             (Ok(failures), _) => Outlook::Survives(failures),
             (Err(shortfall), _) if !self.has_quorum => Outlook::Stopped(shortfall),
@@ -123,6 +129,18 @@ mod tests {
         };
         assert_eq!(with_replica("sss").outlook(), Outlook::Survives(0));
         assert_eq!(with_replica("off").outlook().failures(), None);
+    }
+
+    #[test]
+    fn without_a_majority_of_clocks_a_restart_needs_every_voter() {
+        let disputed = |letters| Resilience {
+            clocks_agree: false,
+            ..cluster(letters)
+        };
+        let why = msg::restart_needs_clocks_of("n5");
+        assert_eq!(disputed("ooss-").outlook(), unknown(0, why));
+        assert_eq!(disputed("oosss").outlook(), Outlook::Survives(1));
+        assert_eq!(cluster("ooss-").outlook(), Outlook::Survives(1));
     }
 
     #[test]
