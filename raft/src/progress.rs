@@ -125,6 +125,8 @@ pub struct Observer {
     blocked: Option<(Instant, Option<Blocked>)>,
     /// The end of a stalled leader's last silence, and the pause that follows it.
     yielded: Option<(Instant, Duration)>,
+    /// When this node's disk was last seen stalled.
+    disk_stalled: Option<Instant>,
 }
 
 impl Observer {
@@ -146,7 +148,14 @@ impl Observer {
             }
         }
         let blocked = blocked(shared);
-        let follows_stalled = !leads && blocked == Some(Blocked::LeaderStalled);
+        if shared.disk.standing().stalled {
+            self.disk_stalled = Some(Instant::now());
+        }
+        // The leader may have been waiting for this node's disk, and its next probe answer takes a while.
+        let is_own_fault = self
+            .disk_stalled
+            .is_some_and(|at| at.elapsed() < patience(shared.peers.farthest()));
+        let follows_stalled = !leads && !is_own_fault && blocked == Some(Blocked::LeaderStalled);
         shared.gate.note_stalled(shared.leader().filter(|_| follows_stalled));
         self.log(blocked);
     }

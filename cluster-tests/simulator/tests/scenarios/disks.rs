@@ -55,6 +55,26 @@ fn a_follower_whose_disk_stalls_reports_it_and_disturbs_no_other_node() {
     assert_eq!(scenario.leader(), led);
 }
 
+/// As on shared storage. The leader says that it is stalled, but another would be too.
+#[test]
+fn followers_whose_disks_stall_together_keep_their_leader() {
+    let mut scenario = Scenario::of(3);
+    let (led, followers) = (scenario.leader(), scenario.followers());
+    for stall_ms in (4_000..4_100).step_by(17) {
+        for follower in &followers {
+            scenario.world.host(*follower, |host| host.disk.stall_until(u64::MAX));
+        }
+        assert!(!scenario.can_write(led.0));
+        scenario.pass(stall_ms);
+        for follower in &followers {
+            scenario.world.host(*follower, |host| host.disk.stall_until(0));
+        }
+        scenario.pass(4_000);
+        assert_eq!(scenario.leader(), led, "after a stall of {stall_ms} ms");
+        assert!(scenario.can_write(led.0));
+    }
+}
+
 #[test]
 fn a_node_without_space_steps_aside_and_returns_without_a_restart() {
     let mut scenario = Scenario::of(3);
