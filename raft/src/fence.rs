@@ -15,6 +15,7 @@
 //! voter. If all voters answer and no majority agrees, it takes the time of the largest group that does.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
@@ -31,6 +32,8 @@ pub struct ClockStatus {
     pub ahead_ms: Option<i64>,
     /// Whether a majority of the voters can be seen to agree on the time now.
     pub agreed: bool,
+    /// Whether a majority of the voters answer, but their clocks would not tell the time to a node that starts.
+    pub blocks_restart: bool,
 }
 
 impl ClockStatus {
@@ -39,6 +42,7 @@ impl ClockStatus {
         in_time: true,
         ahead_ms: None,
         agreed: false,
+        blocks_restart: false,
     };
 }
 
@@ -97,6 +101,7 @@ pub struct Fence {
     clock: Arc<dyn WallClock>,
     tolerance_ms: u64,
     anchor: Mutex<Option<Anchor>>,
+    blocks_restart: AtomicBool,
 }
 
 impl Fence {
@@ -105,6 +110,7 @@ impl Fence {
             clock,
             tolerance_ms,
             anchor: Mutex::new(None),
+            blocks_restart: AtomicBool::new(false),
         }
     }
 
@@ -119,12 +125,17 @@ impl Fence {
         let mut anchor = self.anchor.lock();
         let is_alone = clocks_ms.len() <= voters / 2;
         clocks_ms.sort_unstable();
-        *anchor = match (agreed(&clocks_ms, voters / 2 + 1, self.tolerance_ms), *anchor) {
-            (Some(cluster_ms), _) => Some(Anchor::new(cluster_ms, true)),
-            (None, Some(anchor)) => Some(anchor.moved_on(is_alone)),
+        let at_start = match agreed(&clocks_ms, voters / 2 + 1, self.tolerance_ms) {
+            Some(cluster_ms) => Some(Anchor::new(cluster_ms, true)),
             // A voter that has not answered might belong to another group.
-            (None, None) if clocks_ms.len() < voters => None,
-            (None, None) => of_largest_group(&clocks_ms, self.tolerance_ms).map(|ms| Anchor::new(ms, false)),
+            None if clocks_ms.len() < voters => None,
+            None => of_largest_group(&clocks_ms, self.tolerance_ms).map(|ms| Anchor::new(ms, false)),
+        };
+        self.blocks_restart
+            .store(at_start.is_none() && !is_alone, Ordering::Relaxed);
+        *anchor = match *anchor {
+            Some(anchor) if !at_start.is_some_and(|it| it.agreed) => Some(anchor.moved_on(is_alone)),
+            _ => at_start,
         };
     }
 
@@ -144,8 +155,12 @@ impl Fence {
     }
 
     pub fn standing(&self) -> ClockStatus {
+        let blocks_restart = self.blocks_restart.load(Ordering::Relaxed);
         let Some(anchor) = *self.anchor.lock() else {
-            return ClockStatus::UNKNOWN;
+            return ClockStatus {
+                blocks_restart,
+                ..ClockStatus::UNKNOWN
+            };
         };
         let ahead_ms = self.wall_ms().wrapping_sub(anchor.now_ms()).cast_signed();
         let is_due_to_pauses =
@@ -157,6 +172,7 @@ impl Fence {
             in_time: ahead_ms.unsigned_abs() <= self.tolerance_ms,
             ahead_ms: Some(ahead_ms),
             agreed: anchor.agreed,
+            blocks_restart,
         }
     }
 
@@ -205,7 +221,7 @@ fn of_largest_group(clocks: &[u64], tolerance_ms: u64) -> Option<u64> {
 
 #[cfg(test)]
 mod tests {
-    use std::sync::atomic::{AtomicU64, Ordering};
+    use std::sync::atomic::AtomicU64;
 
     use super::*;
 
@@ -326,6 +342,7 @@ mod tests {
                 in_time: false,
                 ahead_ms: Some(-30_000),
                 agreed: true,
+                blocks_restart: false,
             }
         );
         assert_eq!(fence.stamp_ms(), 1_030_000);
@@ -343,6 +360,23 @@ mod tests {
             let (_, fence) = fence(1_000_000);
             fence.compare(clocks_ms, 5);
             assert_eq!((fence.standing().ahead_ms, fence.standing().agreed), (ahead_ms, false));
+            assert_eq!(fence.standing().blocks_restart, ahead_ms.is_none());
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_node_that_knows_the_time_notices_that_it_would_not_after_a_restart() {
+        let (_, fence) = fence(1_000_000);
+        for (clocks_ms, blocks_restart) in [
+            (vec![1_000_000; 5], false),
+            (vec![10_000, 1_000_000, 1_000_100, 2_000_000, 2_000_100], true),
+            (vec![1_000_000, 2_000_000], false),
+            (vec![1_000_000, 1_000_100, 2_000_000], true),
+            (vec![1_000_000; 3], false),
+        ] {
+            fence.compare(clocks_ms, 5);
+            assert!(fence.knows_the_time());
+            assert_eq!(fence.standing().blocks_restart, blocks_restart);
         }
     }
 }

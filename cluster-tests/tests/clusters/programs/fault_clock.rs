@@ -84,6 +84,25 @@ fn a_jump_deletes_no_audit_records_and_is_reported() {
     });
 }
 
+/// Two clocks are right, and two are wrong alike, so a node that starts could not choose between them.
+#[test]
+fn status_claims_no_spare_node_while_the_clocks_block_a_restart() {
+    with_cluster_on(Environment::with_clocks(Clocks::Realtime), 5, |cluster| {
+        let status_has = |text: &str| {
+            wait::for_command(text, limits::READY, || {
+                String::from_utf8(cluster.nodes[0].try_quorate(&["status"])?.stdout)?.must_have([text])
+            })
+        };
+        status_has("2 failures")?;
+        for (node, hours) in [(2, 1), (3, 1), (4, 2)] {
+            cluster.nodes[node].clock()?.ahead(HOUR * hours)?;
+        }
+        status_has("too few clocks agree")?;
+        cluster.nodes[4].clock()?.set_right()?;
+        status_has("2 failures")
+    });
+}
+
 fn reports_the_jump(node: &Node) -> Result<()> {
     wait::for_command("doctor to show the alert", limits::READY, || {
         String::from_utf8(node.try_quorate(&["doctor"])?.stdout)?.must_have(["clock_jumped"])

@@ -374,11 +374,13 @@ fn clock_of(standing: quorate_raft::ClockStatus) -> ClockStatus {
         in_time,
         ahead_ms,
         agreed,
+        blocks_restart,
     } = standing;
     ClockStatus {
         in_time,
         ahead_ms,
         agreed,
+        blocks_restart,
     }
 }
 

@@ -95,6 +95,8 @@ pub struct ClockStatus {
     pub ahead_ms: Option<i64>,
     /// Whether a majority of the voters can be seen to agree on the time now.
     pub agreed: bool,
+    /// Whether a majority of the voters answer, but their clocks would not tell the time to a node that starts.
+    pub blocks_restart: bool,
 }
 
 /// The state of a node's disk, as far as it affects whether the node takes part.
@@ -118,6 +120,7 @@ impl ClockStatus {
         in_time: true,
         ahead_ms: None,
         agreed: true,
+        blocks_restart: false,
     };
 }
 

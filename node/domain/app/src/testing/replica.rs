@@ -284,8 +284,8 @@ impl Replica for TestReplica {
         let inner = self.inner.lock();
         ClockStatus {
             in_time: !inner.is_clock_wrong,
-            ahead_ms: None,
             agreed: !inner.is_disputed,
+            ..ClockStatus::UNQUESTIONED
         }
     }
 

@@ -24,10 +24,10 @@ pub struct Resilience {
     configurations: Vec<BTreeSet<NodeId>>,
     /// The ends of each broken link. They cannot vote for each other, so only one of them counts.
     broken_links: Vec<[NodeId; 2]>,
-    /// Whether the node that asks has a quorum. Only [`Outlook`] relies on this and on the next fields.
+    /// Whether a voter that restarts would not learn the cluster's time, and so could not lead.
+    clocks_block_restart: bool,
+    /// Whether the node that asks has a quorum. Only [`Outlook`] relies on this and on the next field.
     has_quorum: bool,
-    /// Whether a majority of the voters agree on the time.
-    clocks_agree: bool,
     /// Whether a replica is known to serve logins.
     is_served_by_replica: bool,
 }
@@ -82,6 +82,8 @@ pub enum Shortfall {
     Drained(String),
     /// A previous set of voters is still in force.
     Changing,
+    /// The node may be the last that knows the cluster's time.
+    Clocks,
 }
 
 impl Resilience {
@@ -108,8 +110,8 @@ impl Resilience {
             voters,
             configurations,
             broken_links: broken.map(|link| link.ends).collect(),
+            clocks_block_restart: status.clock.blocks_restart,
             has_quorum: status.has_quorum,
-            clocks_agree: status.clock.agreed,
             is_served_by_replica: replicas.any(|replica| condition(replica).serves),
         }
     }
@@ -130,6 +132,13 @@ impl Resilience {
     /// # Errors
     /// Why the action would stop logins.
     pub fn after(&self, action: NodeAction, node: NodeId) -> Result<usize, Shortfall> {
+        let is_voting = self
+            .voters
+            .iter()
+            .any(|voter| voter.id == node && voter.condition.votes);
+        if action == NodeAction::Stop && is_voting && self.clocks_block_restart {
+            return Err(Shortfall::Clocks);
+        }
         // A node is usually drained in preparation for the action.
         let before = self.with(|voter| voter.condition.drained &= voter.id != node);
         let mut after = before.clone();
@@ -176,6 +185,7 @@ impl Resilience {
         at_best.broken_links.clear();
         let is_unavoidable = at_best.after(NodeAction::Stop, node).is_err();
         match self.after(NodeAction::Stop, node) {
+            Err(Shortfall::Clocks) => Err(Shortfall::Clocks),
             Err(shortfall) if !is_unavoidable || self.is_changing() => Err(shortfall),
             _ => Ok(()),
         }
@@ -313,6 +323,7 @@ impl Shortfall {
             Self::NotServing(nodes) => msg::no_other_voter_serves(nodes),
             Self::Drained(nodes) => msg::drained_nodes_are_needed(nodes),
             Self::Changing => msg::membership_change_in_progress(),
+            Self::Clocks => msg::too_few_clocks_agree(),
         }
     }
 }
@@ -358,8 +369,8 @@ mod tests {
             voters,
             configurations,
             broken_links: Vec::new(),
+            clocks_block_restart: false,
             has_quorum: true,
-            clocks_agree: true,
             is_served_by_replica: false,
         }
     }
@@ -421,6 +432,18 @@ mod tests {
         }
         for letters in ["oo-", "oo?", "ood", "oss", "osw", "ooo--"] {
             assert!(cluster(letters).allows_restart(FIRST).is_err(), "{letters}");
+        }
+    }
+
+    #[test]
+    fn a_voter_does_not_restart_while_it_would_forget_the_time() {
+        let replica = NodeId(9);
+        for letters in ["os", "ooss-", "oosss"] {
+            let mut disputed = cluster(letters);
+            disputed.clocks_block_restart = true;
+            assert_eq!(disputed.allows_restart(FIRST), Err(Shortfall::Clocks), "{letters}");
+            assert_eq!(disputed.allows_restart(replica), Ok(()), "{letters}");
+            assert!(disputed.after(Remove, NodeId(2)).is_ok(), "{letters}");
         }
     }
 

@@ -42,12 +42,10 @@ impl Resilience {
             at_least,
             why: msg::reports_are_late(self.names(|voter| voter.condition.contact == Contact::Late)),
         };
-        let missing = self.names(|voter| voter.condition.contact != Contact::Reported);
         match (self.tolerated_failures(), at_best.tolerated_failures()) {
-            // A node that starts then waits for the clocks of all voters before it campaigns.
-            (Ok(1..), _) if !self.clocks_agree && !missing.is_empty() => Outlook::Unknown {
+            (Ok(1..), _) if self.clocks_block_restart => Outlook::Unknown {
                 at_least: 0,
-                why: msg::restart_needs_clocks_of(missing),
+                why: Shortfall::Clocks.message(),
             },
             (Ok(least), Ok(most)) if least < most => late(least),
             (Ok(failures), _) => Outlook::Survives(failures),
@@ -132,15 +130,11 @@ mod tests {
     }
 
     #[test]
-    fn without_a_majority_of_clocks_a_restart_needs_every_voter() {
-        let disputed = |letters| Resilience {
-            clocks_agree: false,
-            ..cluster(letters)
-        };
-        let why = msg::restart_needs_clocks_of("n5");
-        assert_eq!(disputed("ooss-").outlook(), unknown(0, why));
-        assert_eq!(disputed("oosss").outlook(), Outlook::Survives(1));
-        assert_eq!(cluster("ooss-").outlook(), Outlook::Survives(1));
+    fn no_failure_is_claimed_while_the_clocks_block_a_restart() {
+        let mut five = cluster("ooss-");
+        assert_eq!(five.outlook(), Outlook::Survives(1));
+        five.clocks_block_restart = true;
+        assert_eq!(five.outlook(), unknown(0, msg::too_few_clocks_agree()));
     }
 
     #[test]
