@@ -136,6 +136,7 @@ impl Resilience {
             .voters
             .iter()
             .any(|voter| voter.id == node && voter.condition.votes);
+        // Reports do not say which voters still know the time, so this assumes the worst.
         if action == NodeAction::Stop && is_voting && self.clocks_block_restart {
             return Err(Shortfall::Clocks);
         }
@@ -183,6 +184,7 @@ impl Resilience {
         let mut at_best = self.with(|voter| voter.condition = Condition::HEALTHY);
         at_best.configurations = vec![self.wanted().clone()];
         at_best.broken_links.clear();
+        at_best.clocks_block_restart = false;
         let is_unavoidable = at_best.after(NodeAction::Stop, node).is_err();
         match self.after(NodeAction::Stop, node) {
             Err(Shortfall::Clocks) => Err(Shortfall::Clocks),
@@ -445,6 +447,9 @@ mod tests {
             assert_eq!(disputed.allows_restart(replica), Ok(()), "{letters}");
             assert!(disputed.after(Remove, NodeId(2)).is_ok(), "{letters}");
         }
+        let mut weak = cluster("fs-");
+        weak.clocks_block_restart = true;
+        assert_eq!(weak.allows_restart(FIRST), Err(Shortfall::Unavailable("n3".into())));
     }
 
     #[test]
