@@ -68,6 +68,24 @@ impl Trial<'_> {
         Err(format!("not all nodes vote; {}", self.run.describe()))
     }
 
+    /// An entry that is still on its way to the intact nodes cannot survive the revert of a majority.
+    fn until_all_hold_the_log(&mut self) -> Result<(), String> {
+        for _ in 0..NOTICE_MS {
+            let newest = self.run.world.statuses().map(|status| status.last_log).max().flatten();
+            if self
+                .run
+                .world
+                .hosts
+                .iter()
+                .all(|host| host.disk.durable_last() == newest)
+            {
+                return Ok(());
+            }
+            self.run.tick(false)?;
+        }
+        Err(format!("the logs differ; {}", self.run.describe()))
+    }
+
     /// The sites move apart at once, and the timers stay as they are.
     fn distance(&mut self) -> Result<(), String> {
         self.run.world.net.set_round_trip(self.dice.of(160..301));
@@ -143,6 +161,7 @@ impl Trial<'_> {
         self.heal()?;
         self.load(LOAD_MS)?;
         self.heal()?;
+        self.until_all_hold_the_log()?;
 
         // A leader would simply repair them.
         intact.iter().for_each(|id| self.run.world.restart_id(*id));
