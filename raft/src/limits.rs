@@ -36,6 +36,9 @@ pub const RECENT_FLUSHES: usize = 5;
 pub const FLUSH_CHECK_MS: u64 = 1_000;
 /// A node that usually pauses for this long is called starved: most of a heartbeat's interval.
 pub const STARVED_PAUSE: Duration = Duration::from_millis(50);
+/// From this length, a node's usual pause counts towards its commit time. Load alone can cause shorter ones, and would
+/// follow the leadership to the next node.
+pub const LONG_PAUSE: Duration = Duration::from_millis(250);
 /// Wake-ups that show whether a node is starved: two seconds on a healthy machine, and several periods of a quota.
 pub const RECENT_PAUSES: usize = 64;
 /// Wake-ups after which a node that has stood still runs steadily: half a second, in which it connects again.
@@ -333,8 +336,10 @@ pub const FAILING_PACED_PROBES: u32 = 10;
 pub const POOR_LINK_PROBES: u32 = 10;
 pub const POOR_LINK_MS: u64 = 10_000;
 
-/// A link that loses this many packets in a thousand is a poor relay. A poor link reports at least this loss.
+/// A link that loses this many packets in a thousand is a poor relay.
 pub const POOR_LINK_PERMILLE: u16 = 50;
+/// The least loss that a link reports after it has lost a probe: it was silent for that share of [`POOR_LINK_MS`].
+pub const LOST_PROBE_PERMILLE: u16 = (1_000 * PROBE_TIMEOUT_MS / POOR_LINK_MS) as u16;
 
 /// Probes whose median sets the timers: they follow a change at once, but ignore a single retransmission.
 pub const RECENT_PROBES: usize = 3;

@@ -1,7 +1,8 @@
 //! How fast each voter would commit if it led, and whether this node still deserves its preference.
 //!
 //! An estimate is the round trip plus the flush of the slowest member of the voter's fastest majority, and at least its
-//! own flush. Both come with the probes, and neither includes a queue, so load alone changes no estimate.
+//! own flush. Both come with the probes, and neither includes a queue, so load alone changes no estimate. Long pauses of
+//! the voter are added.
 //!
 //! Caveat: releases before 0.6 tell no flush time, so their disks count as fast.
 
@@ -13,6 +14,7 @@ use parking_lot::Mutex;
 use quorate_pacing::Backoff;
 use tokio::time::{Instant, sleep};
 
+use crate::health::Vitals;
 use crate::shared::Shared;
 use crate::status::LinkState;
 use crate::{limits, rank};
@@ -74,6 +76,8 @@ struct Costs {
     flushes: BTreeMap<u64, Duration>,
     /// By the two ends, the lower number first. If both have measured it, the longer time counts.
     round_trips: BTreeMap<(u64, u64), Duration>,
+    /// A request waits for a leader's pause before the round trip begins, so the round trip shows only half the delay.
+    long_pauses: BTreeMap<u64, Duration>,
 }
 
 impl Costs {
@@ -83,12 +87,16 @@ impl Costs {
         if !shared.disk.standing().short {
             costs.flushes.insert(shared.id, shared.disk.typical_flush());
         }
+        costs.long_pauses.insert(shared.id, Vitals::of(shared).pause);
         for (peer, seen) in shared.peers.reachable() {
+            let vitals = seen.vitals.unwrap_or_default();
+            costs.long_pauses.insert(peer, vitals.pause);
             links.extend(seen.links());
             if !seen.disk_short {
-                costs.flushes.insert(peer, seen.vitals.unwrap_or_default().flush);
+                costs.flushes.insert(peer, vitals.flush);
             }
         }
+        costs.long_pauses.retain(|_, pause| *pause >= limits::LONG_PAUSE);
         for link in links {
             if let LinkState::Working { round_trip_us, .. } = link.state {
                 let known = costs.round_trips.entry(ends(link.from, link.to)).or_default();
@@ -112,7 +120,7 @@ impl Costs {
             times.sort_unstable();
             slowest = slowest.max(*times.get(voters.len() / 2)?);
         }
-        Some(slowest)
+        Some(slowest.saturating_add(self.long_pauses.get(&leader).copied().unwrap_or_default()))
     }
 }
 

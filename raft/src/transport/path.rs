@@ -387,7 +387,7 @@ impl Heard {
             loss_permille: self
                 .meter
                 .loss_permille()
-                .max(u16::from(self.is_poor()) * limits::POOR_LINK_PERMILLE),
+                .max(u16::from(self.is_poor()) * limits::LOST_PROBE_PERMILLE),
         })
     }
 }

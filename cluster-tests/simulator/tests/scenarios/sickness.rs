@@ -106,6 +106,38 @@ fn a_voter_that_stands_still_for_seconds_is_not_counted_on_until_it_runs_steadil
 }
 
 #[test]
+fn a_voter_whose_links_have_lost_probes_is_not_counted_on() {
+    let mut scenario = Scenario::of(3);
+    let tolerated = |parts: Parts| async move { parts.nodes.resilience(HEALTH_DEADLINE).await.tolerated_failures() };
+    let lossy = Conditions {
+        resent_permille: 800,
+        ..Conditions::default()
+    };
+    (1..=2).for_each(|other| scenario.set_link(3, other, &lossy));
+    scenario.pass(15_000);
+    // Otherwise its late report would hide the cause.
+    scenario.delay(3, 0);
+    scenario.pass(3_000);
+    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(0)));
+    scenario.pass(12_000);
+    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(1)));
+}
+
+#[test]
+fn a_starved_leader_yields_although_the_others_are_far_apart() {
+    let mut scenario = Scenario::of(3);
+    (1..=3).for_each(|node| scenario.delay(node, 280));
+    scenario.pass(5_000);
+    let (starved, _) = scenario.leader();
+    for _ in 0..30 {
+        let until_ms = scenario.world.now_ms() + 700;
+        scenario.world.host(starved, |host| host.pause_until(until_ms));
+        scenario.pass(710);
+    }
+    assert_ne!(scenario.leader().0, starved);
+}
+
+#[test]
 fn a_preferred_site_leads_unless_its_commits_take_half_a_second() {
     let mut scenario = Scenario::ranked(3, &[(1, Rank::Preferred(0))]);
     for (round_trip_ms, leads) in [(200, true), (400, true), (700, false), (0, true)] {

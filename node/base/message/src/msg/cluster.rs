@@ -75,6 +75,7 @@ messages! {
     this_node_lacks_key(key) =
         "this node lacks application key {key}; give it the key file of another node, and restart it";
     reports_are_late(nodes) = "no report has arrived in time from {nodes}";
+    links_lose_many_packets(nodes) = "many packets are lost between {nodes}";
     too_few_clocks_agree() = "too few clocks agree, so a node that restarts cannot lead";
     membership_change_waits_for(nodes) = "a membership change is waiting for {nodes}";
 }

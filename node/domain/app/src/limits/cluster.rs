@@ -101,6 +101,8 @@ pub const SLOW_LINK_US: u64 = 350_000;
 /// A link that loses this many packets in a thousand is called lossy: one login in five then waits for a
 /// retransmission.
 pub const LOSSY_LINK_PERMILLE: u16 = 50;
+/// From this loss, a quorum does not count on a link. One that has lost a whole probe reports at least as much.
+pub const UNRELIABLE_LINK_PERMILLE: u16 = 200;
 
 /// How long a member waits for the entries that the asking node has applied: about one heartbeat.
 pub const REPORT_CATCH_UP: Duration = Duration::from_millis(150);

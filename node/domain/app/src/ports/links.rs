@@ -73,6 +73,12 @@ impl LinkState {
         }
     }
 
+    /// Whether it works now, but commits may not get through it.
+    #[must_use]
+    pub fn is_unreliable(self) -> bool {
+        matches!(self, Self::Working { loss_permille, .. } if loss_permille >= limits::UNRELIABLE_LINK_PERMILLE)
+    }
+
     #[must_use]
     pub fn trouble(self) -> Option<LinkTrouble> {
         match self {

@@ -24,6 +24,8 @@ pub struct Resilience {
     configurations: Vec<BTreeSet<NodeId>>,
     /// The ends of each broken link. They cannot vote for each other, so only one of them counts.
     broken_links: Vec<[NodeId; 2]>,
+    /// Links that lose so many packets that they count as broken, although they may work.
+    unreliable_links: Vec<[NodeId; 2]>,
     /// Whether a voter that restarts would not learn the cluster's time, and so could not lead.
     clocks_block_restart: bool,
     /// Whether the node that asks has a quorum. Only [`Outlook`] relies on this and on the next field.
@@ -104,12 +106,14 @@ impl Resilience {
             false => status.transition.clone(),
         };
         let links = status.network.links.iter();
+        let unreliable = links.clone().filter(|link| link.state.is_unreliable());
         let broken = links.filter(|link| matches!(link.state, LinkState::Broken { .. }));
         let mut replicas = status.members.iter().filter(|it| it.kind == MemberKind::Replica);
         Self {
             voters,
             configurations,
             broken_links: broken.map(|link| link.ends).collect(),
+            unreliable_links: unreliable.map(|link| link.ends).collect(),
             clocks_block_restart: status.clock.blocks_restart,
             has_quorum: status.has_quorum,
             is_served_by_replica: replicas.any(|replica| condition(replica).serves),
@@ -184,6 +188,7 @@ impl Resilience {
         let mut at_best = self.with(|voter| voter.condition = Condition::HEALTHY);
         at_best.configurations = vec![self.wanted().clone()];
         at_best.broken_links.clear();
+        at_best.unreliable_links.clear();
         at_best.clocks_block_restart = false;
         let is_unavoidable = at_best.after(NodeAction::Stop, node).is_err();
         match self.after(NodeAction::Stop, node) {
@@ -224,7 +229,8 @@ impl Resilience {
     fn count_linked(&self, mut nodes: BTreeSet<NodeId>) -> usize {
         loop {
             let among_them = |ends: &&[NodeId; 2]| ends.iter().all(|end| nodes.contains(end));
-            let ends = Vec::from_iter(self.broken_links.iter().filter(among_them).flatten());
+            let links = self.broken_links.iter().chain(&self.unreliable_links);
+            let ends = Vec::from_iter(links.filter(among_them).flatten());
             match ends
                 .iter()
                 .max_by_key(|end| ends.iter().filter(|other| other == end).count())
@@ -371,6 +377,7 @@ mod tests {
             voters,
             configurations,
             broken_links: Vec::new(),
+            unreliable_links: Vec::new(),
             clocks_block_restart: false,
             has_quorum: true,
             is_served_by_replica: false,

@@ -33,26 +33,37 @@ impl Outlook {
 impl Resilience {
     #[must_use]
     pub fn outlook(&self) -> Outlook {
-        let at_best = self.with(|voter| {
+        let mut at_best = self.with(|voter| {
             if voter.condition.contact == Contact::Late {
                 voter.condition = Condition::HEALTHY;
             }
         });
-        let late = |at_least| Outlook::Unknown {
+        at_best.unreliable_links.clear();
+        let in_doubt = |at_least| Outlook::Unknown {
             at_least,
-            why: msg::reports_are_late(self.names(|voter| voter.condition.contact == Contact::Late)),
+            why: self.doubt(),
         };
         match (self.tolerated_failures(), at_best.tolerated_failures()) {
             (Ok(1..), _) if self.clocks_block_restart => Outlook::Unknown {
                 at_least: 0,
                 why: Shortfall::Clocks.message(),
             },
-            (Ok(least), Ok(most)) if least < most => late(least),
+            (Ok(least), Ok(most)) if least < most => in_doubt(least),
             (Ok(failures), _) => Outlook::Survives(failures),
             (Err(shortfall), _) if !self.has_quorum => Outlook::Stopped(shortfall),
-            (Err(_), Ok(_)) => late(0),
+            (Err(_), Ok(_)) => in_doubt(0),
             (Err(_), Err(shortfall)) => at_best.despite(shortfall),
         }
+    }
+
+    /// Why the cluster may survive more than it is known to.
+    fn doubt(&self) -> Message {
+        let late = self.names(|voter| voter.condition.contact == Contact::Late);
+        if !late.is_empty() {
+            return msg::reports_are_late(late);
+        }
+        let ends = self.unreliable_links.as_flattened();
+        msg::links_lose_many_packets(self.names(|voter| ends.contains(&voter.id)))
     }
 
     /// The outlook of a node that has a quorum, although the conditions say that logins have stopped.
@@ -135,6 +146,17 @@ mod tests {
         assert_eq!(five.outlook(), Outlook::Survives(1));
         five.clocks_block_restart = true;
         assert_eq!(five.outlook(), unknown(0, msg::too_few_clocks_agree()));
+    }
+
+    #[test]
+    fn an_unreliable_link_is_not_counted_on_but_stops_no_logins() {
+        let [first, second, third] = [1, 2, 3].map(NodeId);
+        let mut three = cluster("ooo");
+        three.unreliable_links.push([first, third]);
+        assert_eq!(three.outlook(), unknown(0, msg::links_lose_many_packets("n1, n3")));
+        assert!(three.allows_restart(second).is_err() && three.allows_restart(third).is_ok());
+        three.unreliable_links.extend([[first, second], [second, third]]);
+        assert_eq!(three.outlook(), unknown(0, msg::links_lose_many_packets("n1, n2, n3")));
     }
 
     #[test]
