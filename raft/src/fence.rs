@@ -156,17 +156,18 @@ impl Fence {
 
     pub fn standing(&self) -> ClockStatus {
         let blocks_restart = self.blocks_restart.load(Ordering::Relaxed);
+        let unknown = ClockStatus {
+            blocks_restart,
+            ..ClockStatus::UNKNOWN
+        };
         let Some(anchor) = *self.anchor.lock() else {
-            return ClockStatus {
-                blocks_restart,
-                ..ClockStatus::UNKNOWN
-            };
+            return unknown;
         };
         let ahead_ms = self.wall_ms().wrapping_sub(anchor.now_ms()).cast_signed();
         let is_due_to_pauses =
             anchor.paused_ms > 0 && ahead_ms.abs_diff(anchor.paused_ms.cast_signed()) <= self.tolerance_ms;
         if is_due_to_pauses && anchor.alone_ms >= limits::ALONE_AFTER_PAUSE_MS {
-            return ClockStatus::UNKNOWN;
+            return unknown;
         }
         ClockStatus {
             in_time: ahead_ms.unsigned_abs() <= self.tolerance_ms,

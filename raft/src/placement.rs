@@ -1,8 +1,8 @@
 //! How fast each voter would commit if it led, and whether this node still deserves its preference.
 //!
 //! An estimate is the round trip plus the flush of the slowest member of the voter's fastest majority, and at least its
-//! own flush. Both come with the probes, and neither includes a queue, so load alone changes no estimate. Long pauses of
-//! the voter are added.
+//! own flush. Both come with the probes, and neither includes a queue, so load changes an estimate only if it starves the
+//! voter: its long pauses are added.
 //!
 //! Caveat: releases before 0.6 tell no flush time, so their disks count as fast.
 
@@ -84,19 +84,11 @@ impl Costs {
     fn of(shared: &Shared) -> Self {
         let mut costs = Self::default();
         let mut links = shared.peers.links();
-        if !shared.disk.standing().short {
-            costs.flushes.insert(shared.id, shared.disk.typical_flush());
-        }
-        costs.long_pauses.insert(shared.id, Vitals::of(shared).pause);
+        costs.add(shared.id, Vitals::of(shared), shared.disk.standing().short);
         for (peer, seen) in shared.peers.reachable() {
-            let vitals = seen.vitals.unwrap_or_default();
-            costs.long_pauses.insert(peer, vitals.pause);
+            costs.add(peer, seen.vitals.unwrap_or_default(), seen.disk_short);
             links.extend(seen.links());
-            if !seen.disk_short {
-                costs.flushes.insert(peer, vitals.flush);
-            }
         }
-        costs.long_pauses.retain(|_, pause| *pause >= limits::LONG_PAUSE);
         for link in links {
             if let LinkState::Working { round_trip_us, .. } = link.state {
                 let known = costs.round_trips.entry(ends(link.from, link.to)).or_default();
@@ -104,6 +96,15 @@ impl Costs {
             }
         }
         costs
+    }
+
+    fn add(&mut self, member: u64, vitals: Vitals, is_disk_short: bool) {
+        if !is_disk_short {
+            self.flushes.insert(member, vitals.flush);
+        }
+        if vitals.pause >= limits::LONG_PAUSE {
+            self.long_pauses.insert(member, vitals.pause);
+        }
     }
 
     fn commit_time(&self, leader: u64, configurations: &[BTreeSet<u64>]) -> Option<Duration> {

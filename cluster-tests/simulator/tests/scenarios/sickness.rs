@@ -17,6 +17,12 @@ impl Scenario {
         }
     }
 
+    /// What a node counts on. Asking it takes a second.
+    fn tolerated_failures(&mut self, node: u64) -> Option<usize> {
+        let ask = |parts: Parts| async move { parts.nodes.resilience(HEALTH_DEADLINE).await.tolerated_failures() };
+        self.ask(node, 1_000, ask)?.ok()
+    }
+
     fn slow_disk(&mut self, node: u64, flush_ms: u64) {
         self.world.host(node, |host| host.disk.set_flush_ms(flush_ms));
     }
@@ -96,19 +102,17 @@ fn a_slow_leader_yields_after_ten_seconds_to_the_fastest_voter() {
 #[test]
 fn a_voter_that_stands_still_for_seconds_is_not_counted_on_until_it_runs_steadily() {
     let mut scenario = Scenario::of(3);
-    let tolerated = |parts: Parts| async move { parts.nodes.resilience(HEALTH_DEADLINE).await.tolerated_failures() };
     let until_ms = scenario.world.now_ms() + 2_500;
     scenario.world.host(3, |host| host.pause_until(until_ms));
     scenario.pass(2_750);
     assert_eq!(scenario.ailments(1), [(3, Ailment::Starved)]);
-    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(0)));
-    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(1)));
+    assert_eq!(scenario.tolerated_failures(1), Some(0));
+    assert_eq!(scenario.tolerated_failures(1), Some(1));
 }
 
 #[test]
 fn a_voter_whose_links_have_lost_probes_is_not_counted_on() {
     let mut scenario = Scenario::of(3);
-    let tolerated = |parts: Parts| async move { parts.nodes.resilience(HEALTH_DEADLINE).await.tolerated_failures() };
     let lossy = Conditions {
         resent_permille: 800,
         ..Conditions::default()
@@ -118,9 +122,9 @@ fn a_voter_whose_links_have_lost_probes_is_not_counted_on() {
     // Otherwise its late report would hide the cause.
     scenario.delay(3, 0);
     scenario.pass(3_000);
-    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(0)));
+    assert_eq!(scenario.tolerated_failures(1), Some(0));
     scenario.pass(12_000);
-    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(1)));
+    assert_eq!(scenario.tolerated_failures(1), Some(1));
 }
 
 #[test]

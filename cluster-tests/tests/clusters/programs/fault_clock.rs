@@ -10,6 +10,8 @@ use cluster_tests::{
 };
 use serde_json::json;
 
+use crate::product::resilience::{said, survives};
+
 const HOUR: Duration = Duration::from_secs(3_600);
 
 /// As after a wrong time server. The code of the second user is one of the time that was wrong.
@@ -88,18 +90,16 @@ fn a_jump_deletes_no_audit_records_and_is_reported() {
 #[test]
 fn status_claims_no_spare_node_while_the_clocks_block_a_restart() {
     with_cluster_on(Environment::with_clocks(Clocks::Realtime), 5, |cluster| {
-        let status_has = |text: &str| {
-            wait::for_command(text, limits::READY, || {
-                String::from_utf8(cluster.nodes[0].try_quorate(&["status"])?.stdout)?.must_have([text])
-            })
-        };
-        status_has("2 failures")?;
+        let asked = &cluster.nodes[0];
+        survives(asked, "2 failures", 2.0)?;
         for (node, hours) in [(2, 1), (3, 1), (4, 2)] {
             cluster.nodes[node].clock()?.ahead(HOUR * hours)?;
         }
-        status_has("too few clocks agree")?;
+        wait::for_command("status to blame the clocks", limits::READY, || {
+            said(asked, "status")?.must_have(["too few clocks agree"])
+        })?;
         cluster.nodes[4].clock()?.set_right()?;
-        status_has("2 failures")
+        survives(asked, "2 failures", 2.0)
     });
 }
 

@@ -300,6 +300,9 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
     }
 }
 
+// A quorum must not count on a link that has just lost a probe.
+const _: () = assert!(quorate_raft::limits::LOST_PROBE_PERMILLE >= quorate_app::limits::UNRELIABLE_LINK_PERMILLE);
+
 fn network_of(status: &RaftStatus) -> NetworkStatus {
     let mut links = BTreeMap::<[NodeId; 2], LinkState>::new();
     for link in &status.links {
