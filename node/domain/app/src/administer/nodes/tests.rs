@@ -60,6 +60,27 @@ async fn heads_are_compared_over_the_same_records() {
     assert_eq!(heads().await, Heads::Incomplete, "the other is behind");
 }
 
+#[test]
+fn a_lossy_link_between_the_last_two_voters_is_no_outage() {
+    let world = World::founded();
+    world.replica.run_releases(&[UP, UP, None]);
+    let mut status = world.replica.status();
+    let mut survives = |state| {
+        let ends = [1, 2].map(NodeId);
+        status.network.links = vec![crate::NodeLink {
+            ends,
+            state,
+            uses_tcp: false,
+        }];
+        status.survives(|_| false)
+    };
+    assert!(survives(crate::LinkState::Working {
+        round_trip_us: 500,
+        loss_permille: limits::UNRELIABLE_LINK_PERMILLE,
+    }));
+    assert!(!survives(crate::LinkState::Broken { relay: NodeId(3) }));
+}
+
 #[tokio::test]
 async fn a_voter_that_answers_probes_but_not_in_time_is_unknown_to_displays_and_down_to_guards() {
     let world = World::founded();

@@ -82,6 +82,8 @@ pub enum Shortfall {
     Unavailable(String),
     NotServing(String),
     Drained(String),
+    /// The ends of unreliable links that the quorum would need.
+    Lossy(String),
     /// A previous set of voters is still in force.
     Changing,
     /// The node may be the last that knows the cluster's time.
@@ -154,12 +156,23 @@ impl Resilience {
             after.configurations = vec![rest];
             after.has_full_voter()?;
         }
-        after.spare_votes()?;
+        // Without a vote to lose, the quorum needs no link that it does not need now.
+        let may_vote = |voter: &Voter| voter.id == node && voter.condition.contact != Contact::Silent;
+        if self.voters.iter().any(may_vote) {
+            after.spare_votes()?;
+        } else {
+            after.without_loss().spare_votes()?;
+        }
         if before.spare_servers().is_ok() {
             after.spare_servers()?;
         }
+        // Loss must not make it look as if the cluster depended on a drained node already.
+        let needs_drained = |cluster: &Self| cluster.without_loss().margin_without_drained().is_none();
+        if needs_drained(&after) && !needs_drained(&before) {
+            return Err(Shortfall::Drained(after.names(|voter| voter.condition.drained)));
+        }
         match (before.margin_without_drained(), after.margin_without_drained()) {
-            (Some(_), None) => Err(Shortfall::Drained(after.names(|voter| voter.condition.drained))),
+            (Some(_), None) => Err(Shortfall::Lossy(after.lossy_voters())),
             (_, margin) => Ok(margin.unwrap_or(0)),
         }
     }
@@ -185,10 +198,9 @@ impl Resilience {
     /// # Errors
     /// Why it has to wait.
     pub fn allows_restart(&self, node: NodeId) -> Result<(), Shortfall> {
-        let mut at_best = self.with(|voter| voter.condition = Condition::HEALTHY);
+        let mut at_best = self.with(|voter| voter.condition = Condition::HEALTHY).without_loss();
         at_best.configurations = vec![self.wanted().clone()];
         at_best.broken_links.clear();
-        at_best.unreliable_links.clear();
         at_best.clocks_block_restart = false;
         let is_unavoidable = at_best.after(NodeAction::Stop, node).is_err();
         match self.after(NodeAction::Stop, node) {
@@ -219,6 +231,9 @@ impl Resilience {
         };
         let least = self.configurations.iter().map(spare).min().flatten();
         least.ok_or_else(|| match self.names(|voter| !voter.condition.votes) {
+            _ if !self.unreliable_links.is_empty() && self.without_loss().spare_votes().is_ok() => {
+                Shortfall::Lossy(self.lossy_voters())
+            }
             _ if spare(self.wanted()).is_some() => Shortfall::Changing,
             names if names.is_empty() => Shortfall::TooFewVoters,
             names => Shortfall::Unavailable(names),
@@ -279,6 +294,22 @@ impl Resilience {
         Vec::from_iter(voters.map(|voter| voter.name.as_str())).join(", ")
     }
 
+    /// The names of those with an unreliable link to another voter, including voters that are being replaced.
+    fn lossy_voters(&self) -> String {
+        let is_voter = |end: &NodeId| self.voters.iter().any(|voter| voter.id == *end);
+        let links = self.unreliable_links.iter().filter(|ends| ends.iter().all(is_voter));
+        let ends = BTreeSet::from_iter(links.flatten());
+        let voters = self.voters.iter().filter(|voter| ends.contains(&voter.id));
+        Vec::from_iter(voters.map(|voter| voter.name.as_str())).join(", ")
+    }
+
+    fn without_loss(&self) -> Self {
+        Self {
+            unreliable_links: Vec::new(),
+            ..self.clone()
+        }
+    }
+
     fn with(&self, change: impl FnMut(&mut Voter)) -> Self {
         let mut changed = self.clone();
         changed.voters.iter_mut().for_each(change);
@@ -330,6 +361,7 @@ impl Shortfall {
             Self::Unavailable(nodes) => msg::too_few_voters_available(nodes),
             Self::NotServing(nodes) => msg::no_other_voter_serves(nodes),
             Self::Drained(nodes) => msg::drained_nodes_are_needed(nodes),
+            Self::Lossy(nodes) => msg::links_lose_many_packets(nodes),
             Self::Changing => msg::membership_change_in_progress(),
             Self::Clocks => msg::too_few_clocks_agree(),
         }
@@ -337,13 +369,15 @@ impl Shortfall {
 }
 
 impl ClusterStatus {
-    /// Whether logins continue if these members fail. It asks no node, and takes all that answer probes to be healthy.
+    /// Whether logins continue if these members fail. It asks no node, and takes all that answer probes to be healthy,
+    /// however many packets their links lose.
     pub fn survives(&self, fails: impl Fn(&Member) -> bool) -> bool {
         let condition = |member: &Member| match member.release.is_some() && !fails(member) {
             true => Condition::HEALTHY,
             false => Condition::default(),
         };
-        Resilience::new(self, condition).tolerated_failures().is_ok()
+        let at_best = Resilience::new(self, condition).without_loss();
+        at_best.tolerated_failures().is_ok()
     }
 }
 
@@ -381,6 +415,35 @@ mod tests {
             clocks_block_restart: false,
             has_quorum: true,
             is_served_by_replica: false,
+        }
+    }
+
+    /// With unreliable links between the first two voters, and between the third and replica 9.
+    fn lossy(letters: &str) -> Resilience {
+        Resilience {
+            unreliable_links: vec![[1, 2].map(NodeId), [3, 9].map(NodeId)],
+            ..cluster(letters)
+        }
+    }
+
+    #[test]
+    fn an_unreliable_link_does_not_hide_a_drained_node_nor_is_taken_for_one() {
+        assert_eq!(lossy("ood").after(Stop, FIRST), Err(Shortfall::Drained("n3".into())));
+        assert_eq!(
+            lossy("ooood").after(Stop, NodeId(3)),
+            Err(Shortfall::Lossy("n1, n2".into()))
+        );
+    }
+
+    #[test]
+    fn an_unreliable_link_holds_up_only_actions_that_cost_a_vote() {
+        let [third, replica] = [3, 9].map(NodeId);
+        for action in [Stop, Remove] {
+            let refusal = Err(Shortfall::Lossy("n1, n2".into()));
+            assert_eq!(lossy("ooo").after(action, third), refusal);
+            assert_eq!(lossy("oo?").after(action, third), refusal);
+            assert_eq!(lossy("oo-").after(action, third), Ok(0));
+            assert_eq!(lossy("oo-").after(action, replica), Ok(0));
         }
     }
 

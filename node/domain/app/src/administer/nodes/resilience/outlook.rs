@@ -33,12 +33,11 @@ impl Outlook {
 impl Resilience {
     #[must_use]
     pub fn outlook(&self) -> Outlook {
-        let mut at_best = self.with(|voter| {
+        let at_best = self.without_loss().with(|voter| {
             if voter.condition.contact == Contact::Late {
                 voter.condition = Condition::HEALTHY;
             }
         });
-        at_best.unreliable_links.clear();
         let in_doubt = |at_least| Outlook::Unknown {
             at_least,
             why: self.doubt(),
@@ -62,8 +61,7 @@ impl Resilience {
         if !late.is_empty() {
             return msg::reports_are_late(late);
         }
-        let ends = self.unreliable_links.as_flattened();
-        msg::links_lose_many_packets(self.names(|voter| ends.contains(&voter.id)))
+        msg::links_lose_many_packets(self.lossy_voters())
     }
 
     /// The outlook of a node that has a quorum, although the conditions say that logins have stopped.
