@@ -75,7 +75,12 @@ pub async fn hand_over_to_best(
             Some(successor) => {
                 let _held = Held::begin(shared);
                 let until = deadline.min(Instant::now() + attempt_time(shared));
-                let _ = timeout_at(until, hand_over_to(shared, successor)).await;
+                // The only successor may still win after one slow flush.
+                tokio::select! {
+                    biased;
+                    _ = timeout_at(until, hand_over_to(shared, successor)) => {}
+                    () = until_unwell(shared, successor), if successors.len() > 1 => {}
+                }
                 failed.insert(successor);
             }
             // A voter that answers may be about to catch up, or to finish its start.
@@ -113,6 +118,13 @@ async fn first_to_answer(shared: &Shared, voters: &[Contender]) -> Option<u64> {
         if let Some(voter) = answers.next().await? {
             return Some(voter);
         }
+    }
+}
+
+/// A disk that hangs shows only once something is written to it, which may be the successor's vote for itself.
+async fn until_unwell(shared: &Shared, successor: u64) {
+    while (shared.peers.reachable().get(&successor)).is_none_or(|seen| shared.is_well(seen)) {
+        sleep(Duration::from_millis(limits::PROBE_MS)).await;
     }
 }
 

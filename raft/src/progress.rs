@@ -15,10 +15,10 @@ use quorate_storage::LogId;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
-use crate::limits;
 use crate::shared::Shared;
-use crate::standing::is_quorum;
-use crate::status::Standing;
+use crate::standing::{is_quorum, is_voter};
+use crate::status::{LinkState, Standing};
+use crate::{Rank, limits};
 
 /// Why a node cannot commit. Probes carry it, so new variants come last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,6 +127,8 @@ pub struct Observer {
     yielded: Option<(Instant, Duration)>,
     /// When this node's disk was last seen stalled.
     disk_stalled: Option<Instant>,
+    /// Since when this node has led without reaching a quorum on its own links.
+    alone: Option<Instant>,
 }
 
 impl Observer {
@@ -175,15 +177,20 @@ impl Observer {
     }
 
     /// Whether this leader should keep silent, so that the others elect another. On a bad link, enough heartbeats get
-    /// through to prevent an election, but too few entries to commit, or to hand over.
+    /// through to prevent an election, but too few entries to commit, or to hand over. A leader that needs relays to
+    /// reach its quorum cannot hand over either, and no single relay may lead to a member that only the others reach.
     pub fn yields(&mut self, shared: &Shared) -> bool {
         let now = Instant::now();
         let [first, longest] = [limits::YIELD_PAUSE_MS, limits::YIELD_PAUSE_MAX_MS].map(Duration::from_millis);
         self.yielded
             .take_if(|(until, pause)| !shared.leads() || now > *until + *pause + longest);
         let is_due = self.yielded.is_none_or(|(until, pause)| now >= until + pause);
-        if is_due && shared.leads() && should_be_replaced(shared) {
-            tracing::warn!("a majority cannot commit through this leader; letting the other voters elect another");
+        let is_alone = shared.leads() && shared.gate.standing() == Standing::Alone;
+        self.alone = is_alone.then(|| self.alone.unwrap_or(now));
+        let needs_relays = self.alone.is_some_and(|since| now >= since + limits::RELAYED_LEADER);
+        let is_in_the_way = || should_be_replaced(shared) || (needs_relays && another_would_reach_more(shared));
+        if is_due && shared.leads() && is_in_the_way() {
+            tracing::warn!("this leader's links to a majority are bad; letting the other voters elect another");
             let last_pause = self.yielded.map(|(_, pause)| pause);
             let pause = last_pause.map_or(first, |pause| Backoff::new(first, longest).after(pause));
             // One lease to run out, one for better nodes to have their turn, and one for the election.
@@ -195,6 +202,11 @@ impl Observer {
             self.yielded = Some((now + usual.max(longer), pause));
         }
         self.yielded.is_some_and(|(until, _)| now < until)
+    }
+
+    /// Whether this leader has recently kept silent.
+    pub fn has_yielded(&self) -> bool {
+        self.yielded.is_some()
     }
 }
 
@@ -209,4 +221,22 @@ fn should_be_replaced(shared: &Shared) -> bool {
         (could_vote && (is_stalled || is_unheard)).then_some(())
     });
     is_quorum(&shared.membership(), &others.into_keys().collect())
+}
+
+/// Whether a voter could be elected without this node, and has a link to a member that this node does not reach.
+fn another_would_reach_more(shared: &Shared) -> bool {
+    let (members, reachable) = (shared.membership(), shared.peers.reachable());
+    let could_vote = |id: &u64| {
+        let Some(seen) = reachable.get(id) else { return false };
+        let refuses = matches!(seen.blocked(), Some(Blocked::Asking | Blocked::InConflict));
+        is_voter(&members, *id) && seen.disk_in_order && !refuses
+    };
+    reachable.iter().any(|(id, seen)| {
+        let working = (seen.links().iter()).filter(|link| matches!(link.state, LinkState::Working { .. }));
+        let linked = Vec::from_iter(working.map(|link| link.to).filter(|to| *to != shared.id));
+        let reaches_more = linked.iter().any(|to| !reachable.contains_key(to));
+        let may_lead = could_vote(id) && seen.rank < Rank::Witness && shared.is_well(seen);
+        let voters = linked.into_iter().filter(could_vote).chain([*id]).collect();
+        reaches_more && may_lead && is_quorum(&members, &voters)
+    })
 }

@@ -104,8 +104,7 @@ fn a_node_that_hears_all_but_the_leader_does_not_depose_it() {
         scenario.cut(deaf, led.0, !one_way);
         scenario.pass(20_000);
         assert_eq!(scenario.leader(), led);
-        scenario.cut(led.0, deaf, false);
-        scenario.cut(deaf, led.0, false);
+        scenario.cut_both_ways(led.0, deaf, false);
         scenario.pass(5_000);
         assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
     }

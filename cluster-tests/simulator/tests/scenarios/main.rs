@@ -98,6 +98,11 @@ impl Scenario {
         self.world.net.set_blocked(from, to, cut);
     }
 
+    fn cut_both_ways(&self, one: u64, other: u64, cut: bool) {
+        self.cut(one, other, cut);
+        self.cut(other, one, cut);
+    }
+
     fn set_link(&self, one: u64, other: u64, conditions: &Conditions) {
         self.world.net.set_conditions(one, other, conditions.clone());
         self.world.net.set_conditions(other, one, conditions.clone());

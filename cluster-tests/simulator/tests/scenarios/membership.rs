@@ -75,8 +75,7 @@ fn clones_call(is_third_cut_off: bool) {
     for is_cut_off in [true, false] {
         for round in 0..6 {
             for original in originals.into_iter().filter(|_| is_third_cut_off && !is_cut_off) {
-                scenario.cut(original, third, round < 2);
-                scenario.cut(third, original, round < 2);
+                scenario.cut_both_ways(original, third, round < 2);
             }
             // Each start raises their term.
             for clone in clones.iter_mut().filter(|_| is_cut_off) {

@@ -162,6 +162,43 @@ fn a_demotion_of_the_leader_completes_whenever_all_nodes_crash() {
     }
 }
 
+/// Leader 1 reaches the other voters only through replica 4. They do not reach each other, and only they reach replica 5.
+fn led_through_a_replica() -> Scenario {
+    let mut scenario = Scenario::with_replicas(2);
+    // One at a time, so that a quorum always hears the leader.
+    for (one, other) in [(1, 5), (4, 5), (2, 3), (1, 2), (1, 3)] {
+        scenario.cut_both_ways(one, other, true);
+        scenario.pass(2_000);
+    }
+    scenario.pass(2_000);
+    assert!(scenario.is_ready(2) && !scenario.is_ready(5));
+    scenario
+}
+
+#[test]
+fn a_leader_that_needs_relays_yields_to_a_voter_that_reaches_more_members() {
+    let mut scenario = led_through_a_replica();
+    scenario.cut_both_ways(2, 3, false);
+    scenario.pass(6_000);
+    assert_eq!(scenario.login(5, 0, scenario.timestep(0)), Some(ACCEPT));
+}
+
+#[test]
+fn it_goes_on_through_relays_if_no_other_voter_was_elected() {
+    let mut scenario = led_through_a_replica();
+    let led = scenario.leader();
+    scenario.cut_both_ways(2, 3, false);
+    let falls_silent = (0..6_000).any(|_| {
+        scenario.pass(1);
+        scenario.status(1).blocked.contains_key(&1)
+    });
+    assert!(falls_silent);
+    scenario.world.crash(scenario.index(3));
+    scenario.pass(6_000);
+    assert_eq!(scenario.login(2, 0, scenario.timestep(0)), Some(ACCEPT));
+    assert_eq!(scenario.leader(), led);
+}
+
 #[test]
 fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
     let mut scenario = Scenario::with_replicas(1);

@@ -64,6 +64,20 @@ fn a_hand_over_that_ends_without_a_leader_fails() {
 }
 
 #[test]
+fn a_hand_over_does_not_wait_for_a_successor_whose_disk_turns_out_to_hang() {
+    let mut scenario = Scenario::ranked(3, &[(3, Rank::Reluctant)]);
+    // The time for one successor grows with the round trip. A single jump to this one would depose the leader.
+    for round_trip_ms in [200, 400, 600, 800] {
+        scenario.delay(1, round_trip_ms);
+        scenario.pass(1_000);
+    }
+    assert_eq!(scenario.leader().0, 1);
+    scenario.world.host(2, |host| host.disk.stall_until(u64::MAX));
+    let hand_over = |parts: Parts| async move { parts.raft.hand_over(Instant::now() + Duration::from_secs(20)).await };
+    assert_eq!(scenario.ask(1, 7_000, hand_over), Some(Ok(3)));
+}
+
+#[test]
 fn a_voter_with_a_wrong_clock_and_the_longest_log_leads_until_another_has_caught_up() {
     let mut scenario = Scenario::of(3);
     let timestep = scenario.timestep(0);
