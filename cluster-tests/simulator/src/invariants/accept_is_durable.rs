@@ -1,15 +1,35 @@
 //! When an accept is answered, its command is durable on a majority of the voters: no node answers before the commit,
 //! or without a quorum.
 
+use quorate_raft::LogId;
+
 use crate::world::World;
 
 #[derive(Default)]
 pub struct Watch {
     /// How many answers have been checked.
-    pub seen: usize,
+    seen: usize,
+    /// The latest voters that are known to be committed, and the end of the log that names them.
+    committed: (Option<LogId>, Vec<u64>),
 }
 
 impl Watch {
+    pub fn skipping(answers: usize) -> Self {
+        Self {
+            seen: answers,
+            ..Self::default()
+        }
+    }
+
+    /// A node's list of voters changes as soon as the entry is in its log. Earlier entries need only the old majority.
+    pub fn note_voters(&mut self, world: &World) {
+        for status in world.statuses() {
+            if status.committed == status.last_log && status.committed > self.committed.0 {
+                self.committed = (status.committed, status.voters);
+            }
+        }
+    }
+
     pub fn check(&mut self, world: &World) -> Result<(), String> {
         let history = world.shared.history.lock();
         let new = &history.answers[self.seen..];
@@ -39,7 +59,8 @@ impl Watch {
                 let voting = holders.iter().filter(|host| voters.contains(&host.id)).count();
                 voting * 2 > voters.len()
             };
-            if views.peek().is_some() && !views.any(|status| is_majority(&status.voters)) {
+            let is_committed = is_majority(&self.committed.1);
+            if views.peek().is_some() && !is_committed && !views.any(|status| is_majority(&status.voters)) {
                 let holders: Vec<u64> = holders.iter().map(|host| host.id).collect();
                 return Err(format!(
                     "{answer:?} is durable on {holders:?}, which no node considers a majority"

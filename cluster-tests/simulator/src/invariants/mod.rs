@@ -94,7 +94,7 @@ impl Watch {
         let skipped = world.shared.history.lock().oidc.revoked.len();
         Self {
             leases: lease_has_revocations::Watch { skipped },
-            accept_is_durable: accept_is_durable::Watch { seen },
+            accept_is_durable: accept_is_durable::Watch::skipping(seen),
             ..Self::default()
         }
     }
@@ -108,6 +108,7 @@ impl Watch {
         named("vote_is_durable", vote_is_durable::check(world))?;
         named("lease_has_revocations", self.leases.check(world))?;
         if world.now_ms().is_multiple_of(20) {
+            self.accept_is_durable.note_voters(world);
             named("committed_never_changes", self.committed.check(world))?;
             named("leader_has_all", self.leader.check(world, &self.committed.ledger))?;
             named("time_never_falls", self.time.check(world))?;
