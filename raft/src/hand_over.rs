@@ -69,17 +69,19 @@ pub async fn hand_over_to_best(
             };
             return Err(ChangeError::Refused(why.into()));
         }
-        let mut successors = rank::successors(shared, rank);
-        successors.retain(|it| is_wanted(it) && !failed.contains(&it.id));
-        match first_to_answer(shared, &successors).await {
+        let successors = || {
+            let mut successors = rank::successors(shared, rank);
+            successors.retain(|it| is_wanted(it) && !failed.contains(&it.id));
+            successors
+        };
+        match first_to_answer(shared, &successors()).await {
             Some(successor) => {
                 let _held = Held::begin(shared);
                 let until = deadline.min(Instant::now() + attempt_time(shared));
-                // The only successor may still win after one slow flush.
                 tokio::select! {
                     biased;
                     _ = timeout_at(until, hand_over_to(shared, successor)) => {}
-                    () = until_unwell(shared, successor), if successors.len() > 1 => {}
+                    () = until_unwell(shared, successor, successors) => {}
                 }
                 failed.insert(successor);
             }
@@ -121,10 +123,15 @@ async fn first_to_answer(shared: &Shared, voters: &[Contender]) -> Option<u64> {
     }
 }
 
-/// A disk that hangs shows only once something is written to it, which may be the successor's vote for itself.
-async fn until_unwell(shared: &Shared, successor: u64) {
-    while (shared.peers.reachable().get(&successor)).is_none_or(|seen| shared.is_well(seen)) {
+/// A disk that hangs shows only once something is written to it, which may be the successor's vote for itself. If no
+/// other voter could take over, this waits on, because the successor may still win after one slow flush.
+async fn until_unwell(shared: &Shared, successor: u64, others: impl Fn() -> Vec<Contender>) {
+    loop {
         sleep(Duration::from_millis(limits::PROBE_MS)).await;
+        let is_unwell = (shared.peers.reachable().get(&successor)).is_some_and(|seen| !shared.is_well(seen));
+        if is_unwell && !others().is_empty() {
+            return;
+        }
     }
 }
 

@@ -204,9 +204,9 @@ impl Observer {
         self.yielded.is_some_and(|(until, _)| now < until)
     }
 
-    /// Whether this leader has recently kept silent.
-    pub fn has_yielded(&self) -> bool {
-        self.yielded.is_some()
+    /// Whether this leader's silence is so recent that no acknowledgement can be expected yet.
+    pub fn has_just_yielded(&self, shared: &Shared) -> bool {
+        (self.yielded).is_some_and(|(until, _)| Instant::now() < until + patience(shared.peers.farthest()))
     }
 }
 

@@ -206,8 +206,8 @@ pub async fn watch(shared: Arc<Shared>) {
         gate.state.lock().alone = alone;
         observer.look(&shared);
         // Its own silence is why it is unheard. If no other leader was elected meanwhile, it goes on through relays.
-        let resumes =
-            observer.has_yielded() && is_quorum(&membership, &reachable.keys().chain([id]).copied().collect());
+        let resumes = observer.has_just_yielded(&shared)
+            && is_quorum(&membership, &reachable.keys().chain([id]).copied().collect());
         let is_silent = observer.yields(&shared) || (alone && unheard && !resumes);
         gate.state.lock().out_of_touch = is_silent;
         if shared.leads() && has_forgotten(shared.metrics(|it| stored_vote(&it.vote)), &*shared.log, peers) {
