@@ -37,7 +37,10 @@ impl Watch {
             let Some((index, _)) = earlier.clone().next() else {
                 continue;
             };
-            let own = host.disk.read(*index..u64::MAX, usize::MAX).unwrap_or_default();
+            // After a failed write, the log cannot be read, and the node is about to stop.
+            let Ok(own) = host.disk.read(*index..u64::MAX, usize::MAX) else {
+                continue;
+            };
             let own: BTreeMap<u64, _> = own.into_iter().map(|(id, _)| (id.index, id)).collect();
             for (index, entry) in earlier {
                 if own.get(index) != Some(&entry.id) {
