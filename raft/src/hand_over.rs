@@ -22,7 +22,7 @@ use crate::errors::ChangeError;
 use crate::membership::lag_of;
 use crate::rank::Contender;
 use crate::shared::Shared;
-use crate::transport::wire::Request;
+use crate::transport::wire::{Request, Response};
 use crate::{Rank, limits, rank};
 
 const NO_SUCCESSOR: &str = "no other voter is reachable and caught up, with its clock and disk in order";
@@ -106,14 +106,15 @@ fn has_untried_voter(shared: &Shared, failed: &BTreeSet<u64>) -> bool {
     voters.any(|voter| is_full(voter) && !shared.admission.is_witness(voter))
 }
 
-/// The first of these voters that answers right now. The last probe of a frozen one may still look recent.
+/// The first of these voters that answers right now, and has not lost rank. The last probe may still look recent if a
+/// voter has just been frozen or drained.
 async fn first_to_answer(shared: &Shared, voters: &[Contender]) -> Option<u64> {
     let mut answers = FuturesOrdered::new();
-    for &Contender { id, .. } in voters {
+    for &Contender { id, rank, .. } in voters {
         answers.push_back(async move {
             let patience = shared.peers.patience(id);
             let answer = shared.peers.call(id, &Request::Probe, &mut [], patience).await;
-            answer.is_ok().then_some(id)
+            matches!(answer, Ok((Response::Probe(told), _)) if told.rank <= rank).then_some(id)
         });
     }
     loop {
@@ -128,8 +129,8 @@ async fn first_to_answer(shared: &Shared, voters: &[Contender]) -> Option<u64> {
 async fn until_unwell(shared: &Shared, successor: u64, others: impl Fn() -> Vec<Contender>) {
     loop {
         sleep(Duration::from_millis(limits::PROBE_MS)).await;
-        let is_unwell = (shared.peers.reachable().get(&successor)).is_some_and(|seen| !shared.is_well(seen));
-        if is_unwell && !others().is_empty() {
+        let seen = shared.peers.of(successor, |heard| heard.reachable().cloned());
+        if seen.is_some_and(|seen| !shared.is_well(&seen)) && !others().is_empty() {
             return;
         }
     }

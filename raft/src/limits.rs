@@ -304,8 +304,8 @@ pub const PROGRESS_MS: u64 = 2_000;
 /// How long a node is unable to commit before it logs why, in milliseconds: longer than an election.
 pub const BLOCKED_LOG_MS: u64 = 5_000;
 
-/// How long a leader may reach its quorum only through relays, if the others could elect another. It is longer than
-/// one lost probe.
+/// How long a leader may reach its quorum only through relays, if the others could elect one that reaches more
+/// members. It is longer than one lost probe.
 pub const RELAYED_LEADER: Duration = Duration::from_millis(PROBE_TIMEOUT_MS + 1_000);
 
 /// The first pause between two attempts of a stalled leader to have another one elected, in milliseconds. It doubles.

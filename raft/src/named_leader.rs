@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
-use tokio::time::{Instant, timeout_at};
+use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::errors::ChangeError;
 use crate::hand_over::hand_over_to_best;
@@ -58,6 +58,10 @@ pub async fn answer(shared: &Arc<Shared>, to: u64, patience_ms: u64) -> Response
 }
 
 async fn perform(shared: &Arc<Shared>, to: u64, deadline: Instant) -> Result<(), ChangeError> {
+    let _ = timeout_at(deadline, until_ranks_are_current(shared)).await;
+    if shared.leader() == Some(to) {
+        return Ok(());
+    }
     let rank = check(shared, to)?;
     match hand_over_to_best(shared, rank, |it| it.id == to, deadline).await {
         Ok(leader) if leader == to => Ok(()),
@@ -65,6 +69,16 @@ async fn perform(shared: &Arc<Shared>, to: u64, deadline: Instant) -> Result<(),
         // The election is still under way.
         Err(ChangeError::NoLeader) => Err(ChangeError::Unknown),
         Err(error) => Err(error),
+    }
+}
+
+/// Waits for a new probe of each voter that answers. The operator's previous command may have drained one, or undone
+/// that, since its last probe.
+async fn until_ranks_are_current(shared: &Shared) {
+    let ordered = Instant::now();
+    let is_outdated = |voter| shared.peers.of(voter, |it| Some(it.answering()?.asked < ordered)) == Some(true);
+    while shared.membership().voter_ids().any(is_outdated) {
+        sleep(Duration::from_millis(limits::NOTICE_MS)).await;
     }
 }
 
@@ -86,7 +100,8 @@ fn check(shared: &Shared, to: u64) -> Result<Rank, ChangeError> {
             "{wanted} is not reachable and caught up, with its line, clock and disk in order"
         ));
     };
-    let Some(better) = successors.iter().chain([&own]).find(|it| it.displaces(named)) else {
+    let rivals = successors.iter().chain([&own]).filter(|it| it.displaces(named));
+    let Some(better) = rivals.min_by_key(|it| it.rank) else {
         return Ok(own.rank);
     };
     let why = if better.rank == named.rank {

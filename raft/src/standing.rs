@@ -205,7 +205,7 @@ pub async fn watch(shared: Arc<Shared>) {
         let unheard = shared.acknowledged_ago().is_none_or(|age| age > reach);
         gate.state.lock().alone = alone;
         observer.look(&shared);
-        // Its own silence is why it is unheard. If no other leader was elected meanwhile, it goes on through relays.
+        // Its own silence is why it is unheard. If no other leader was elected meanwhile, it continues through relays.
         let resumes = observer.has_just_yielded(&shared)
             && is_quorum(&membership, &reachable.keys().chain([id]).copied().collect());
         let is_silent = observer.yields(&shared) || (alone && unheard && !resumes);

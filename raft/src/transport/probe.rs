@@ -30,7 +30,7 @@ pub struct ProbeAnswer {
     disk_in_order: bool,
     digest: Option<StateDigest>,
     #[serde(deserialize_with = "if_told")]
-    rank: Rank,
+    pub rank: Rank,
     /// Releases before 0.3 do not tell.
     #[serde(deserialize_with = "if_told")]
     disk_short: bool,

@@ -50,6 +50,24 @@ fn the_best_node_leads_once_it_is_steady_and_unless_it_stands_back() {
 }
 
 #[test]
+fn a_node_that_has_just_been_drained_is_not_handed_leadership() {
+    let mut scenario = Scenario::of(3);
+    for round in 0..6 {
+        // Each round has another distance from the last probe.
+        scenario.pass(217);
+        let (before, followers) = (scenario.leader(), scenario.followers());
+        let (drained, other) = (scenario.index(followers[round % 2]), followers[1 - round % 2]);
+        let _standing_back = scenario.world.hosts[drained].parts().unwrap().raft.stand_back();
+        scenario.world.hand_over();
+        assert_eq!(
+            scenario.next_leaders(before),
+            [(other, before.1 + 1)].into(),
+            "round {round}"
+        );
+    }
+}
+
+#[test]
 fn no_other_node_competes_with_the_successor_of_a_hand_over() {
     for nodes in [3, 5] {
         let mut scenario = Scenario::of(nodes);

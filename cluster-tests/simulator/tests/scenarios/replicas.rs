@@ -184,7 +184,7 @@ fn a_leader_that_needs_relays_yields_to_a_voter_that_reaches_more_members() {
 }
 
 #[test]
-fn it_goes_on_through_relays_if_no_other_voter_was_elected() {
+fn it_continues_through_relays_if_no_other_voter_was_elected() {
     let mut scenario = led_through_a_replica();
     let led = scenario.leader();
     scenario.cut_both_ways(2, 3, false);

@@ -168,6 +168,19 @@ fn a_preferred_site_leads_unless_its_commits_take_half_a_second() {
 }
 
 #[test]
+fn a_hand_over_right_after_a_drain_or_its_end_takes_that_into_account() {
+    let mut scenario = Scenario::of(3);
+    let ((leader, _), named) = (scenario.leader(), scenario.followers()[0]);
+    let index = scenario.index(named);
+    let drained = scenario.world.hosts[index].parts().unwrap().raft.stand_back();
+    let refusal = scenario.hand_over_to(leader, named).unwrap_err().to_string();
+    assert!(refusal.contains("drained"), "{refusal}");
+
+    drop(drained);
+    assert_eq!(scenario.hand_over_to(leader, named), Ok(()));
+}
+
+#[test]
 fn an_operator_hands_over_to_a_named_node_unless_it_would_not_stay_the_leader() {
     let mut scenario = Scenario::ranked(5, &[(5, Rank::Witness)]);
     assert_eq!(scenario.hand_over_to(2, 3), Ok(()));
