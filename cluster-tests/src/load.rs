@@ -16,7 +16,7 @@ use std::{collections::VecDeque, thread::JoinHandle};
 use anyhow::{Context, Result};
 
 use crate::crowd::{Crowd, Ended, Login};
-use crate::{cluster::SECRET, codes::History, limits, otp, users::Person, wait, wire::Request};
+use crate::{cluster::SECRET, codes::History, limits, otp, pulse, users::Person, wait, wire::Request};
 
 /// The results of the logins.
 #[derive(Clone, Debug, Default)]
@@ -124,7 +124,9 @@ impl Load {
             sent: 0,
         };
         let told = Arc::clone(&stop);
-        let thread = std::thread::spawn(move || sender.run(per_second, &told));
+        // A test that fails for lack of accepts never joins the thread.
+        let report = |error: &anyhow::Error| eprintln!("the load has stopped: {error:#}");
+        let thread = std::thread::spawn(move || sender.run(per_second, &told).inspect_err(report));
         Self {
             servers,
             stop,
@@ -146,8 +148,19 @@ impl Load {
 
     /// Waits until this many more logins have been accepted.
     pub fn wait_for_accepts(&self, count: u32) -> Result<()> {
+        let (before, stood_still) = (self.so_far(), pulse::stood_still());
         let wanted = self.accepted() + u64::from(count);
-        wait::until_true("more logins", limits::READY, || Ok(self.accepted() >= wanted))
+        wait::until_true("more logins", limits::READY, || Ok(self.accepted() >= wanted)).with_context(|| {
+            let now = self.so_far();
+            format!(
+                "{} logins were sent, {} accepted and {} lost (the last: {:?}); the machine stood still for {:?}",
+                now.sent - before.sent,
+                now.accepts.len() - before.accepts.len(),
+                now.lost.len() - before.lost.len(),
+                now.lost.last(),
+                pulse::stood_still() - stood_still,
+            )
+        })
     }
 
     /// The results so far.
