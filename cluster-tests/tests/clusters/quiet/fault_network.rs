@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use anyhow::ensure;
-use cluster_tests::Cluster;
 use cluster_tests::relay::{Conditions, Counts, with_relay};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
+use cluster_tests::{Cluster, limits, wait};
 
 #[test]
 fn slow_and_uneven_links_cost_no_login() {
@@ -64,18 +64,17 @@ fn a_leader_cut_in_one_direction_is_replaced() {
     });
 }
 
-/// Checks that no login is lost under these conditions, and that the relay's counts show their effect.
+/// Checks that no login is lost under these conditions. They last until the relay's counts show their effect.
 fn under_conditions(name: &str, conditions: Conditions, took_effect: fn(Counts) -> bool) {
     with_relay(3, |cluster| {
         costs_no_login(cluster, name, |cluster, load| {
-            cluster.relay()?.set_all(conditions);
+            let relay = cluster.relay()?;
+            relay.set_all(conditions);
             load.wait_for_accepts(4 * PER_SECOND)?;
-            cluster.relay()?.clear();
+            wait::until_true(name, limits::READY, || Ok(took_effect(relay.counts())))?;
+            relay.clear();
             Ok(())
-        })?;
-        let counts = cluster.relay()?.counts();
-        ensure!(took_effect(counts), "{counts:?}");
-        Ok(())
+        })
     });
 }
 
