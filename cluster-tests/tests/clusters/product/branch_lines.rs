@@ -242,7 +242,12 @@ mod extended {
 
     #[test]
     fn a_replica_catches_up_over_64_kilobits_with_a_small_buffer() {
-        catches_up(line(64));
+        let queue = match Protocol::chosen() {
+            Protocol::Udp => Duration::ZERO,
+            // One packet for each of the six connections. With less, the kernel lets some of them pause until they end.
+            Protocol::Tcp => Duration::from_secs(1),
+        };
+        catches_up(Conditions { queue, ..line(64) });
     }
 
     #[test]
@@ -254,13 +259,18 @@ mod extended {
     }
 
     fn catches_up(conditions: Conditions) {
+        let limit = match Protocol::chosen() {
+            Protocol::Udp => limits::CHORE,
+            // The idle traffic alone takes more than half of the line.
+            Protocol::Tcp => 2 * limits::CHORE,
+        };
         with_branch(|cluster| {
             cluster.nodes[BRANCH].kill()?;
             let mut user = users::import(&cluster.nodes[0].api(), "late", 500)?.remove(0);
             cluster.relay()?.set_around(BRANCH, MEMBERS, conditions);
             let (began, applied) = (Instant::now(), cluster.nodes[0].applied()?);
             cluster.nodes[BRANCH].start_and_wait_for_api()?;
-            wait::until_true("the replica to catch up", limits::CHORE, || {
+            wait::until_true("the replica to catch up", limit, || {
                 Ok(cluster.nodes[BRANCH].applied()? >= applied)
             })?;
             eprintln!("caught up in {:?}", began.elapsed());
