@@ -216,8 +216,8 @@ fn should_be_replaced(shared: &Shared) -> bool {
     let others = shared.peers.each(|heard| {
         let is_recent = |age| age < Duration::from_millis(limits::YIELD_HEARD_MS);
         let could_vote = heard.latest().is_some_and(|it| is_recent(it.age()) && it.disk_in_order);
-        // Its connection to this node has failed, and not this node's to it.
-        let is_unheard = heard.answering().and_then(|it| it.blocked()) == Some(Blocked::NoAnswer);
+        // Its requests do not arrive, but this node's heartbeats do, if only through a relay, and prevent an election.
+        let is_unheard = heard.reachable().and_then(|it| it.blocked()) == Some(Blocked::NoAnswer);
         (could_vote && (is_stalled || is_unheard)).then_some(())
     });
     is_quorum(&shared.membership(), &others.into_keys().collect())

@@ -272,20 +272,25 @@ fn a_leader_that_no_voter_can_call_is_replaced_although_they_remember_a_slow_lin
 
         // Only the leader can still measure the round trip, so its lease becomes shorter than those of the others.
         scenario.world.net.clear_conditions();
-        let answers_only = Conditions {
-            largest_bytes: 0,
-            ..Conditions::default()
-        };
         for follower in &followers {
-            scenario
-                .world
-                .net
-                .set_conditions(*follower, led.0, answers_only.clone());
+            scenario.fail_calls(*follower, led.0);
         }
         scenario.pass(25_000);
         assert!(followers.contains(&scenario.leader().0), "{delay_ms} ms");
         assert!(scenario.can_write(followers[0]), "{delay_ms} ms");
     }
+}
+
+#[test]
+fn a_leader_that_no_node_can_call_is_replaced_although_a_voter_relays_its_heartbeats() {
+    let mut scenario = Scenario::of(3);
+    let (led, followers) = (scenario.leader(), scenario.followers());
+    scenario.cut_both_ways(led.0, followers[1], true);
+    scenario.pass(3_000);
+    assert_eq!(scenario.leader(), led);
+    scenario.fail_calls(followers[0], led.0);
+    scenario.pass(6_000);
+    assert!(scenario.can_write(followers[1]));
 }
 
 #[test]

@@ -103,6 +103,15 @@ impl Scenario {
         self.cut(other, one, cut);
     }
 
+    /// Drops the requests of one node to another, but not its answers.
+    fn fail_calls(&self, from: u64, to: u64) {
+        let answers_only = Conditions {
+            largest_bytes: 0,
+            ..Conditions::default()
+        };
+        self.world.net.set_conditions(from, to, answers_only);
+    }
+
     fn set_link(&self, one: u64, other: u64, conditions: &Conditions) {
         self.world.net.set_conditions(one, other, conditions.clone());
         self.world.net.set_conditions(other, one, conditions.clone());

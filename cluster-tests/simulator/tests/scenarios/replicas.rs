@@ -200,6 +200,19 @@ fn it_continues_through_relays_if_no_other_voter_was_elected() {
 }
 
 #[test]
+fn a_leader_that_no_node_can_call_is_replaced_although_a_replica_relays_its_heartbeats() {
+    let mut scenario = led_through_a_replica();
+    scenario.world.crash(scenario.index(5));
+    scenario.pass(10_000);
+    scenario.cut_both_ways(2, 3, false);
+    scenario.pass(2_000);
+    assert_eq!(scenario.leader().0, 1);
+    scenario.fail_calls(4, 1);
+    scenario.pass(6_000);
+    assert_eq!(scenario.login(3, 0, scenario.timestep(0)), Some(ACCEPT));
+}
+
+#[test]
 fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
     let mut scenario = Scenario::with_replicas(1);
     let promote = |parts: Parts| async move { parts.nodes.promote(ROOT, NodeId(4)).await };
