@@ -12,6 +12,8 @@ enum Lasting {
     Paused,
     /// Each direction of each of its links is dead or works.
     DeadLinks,
+    /// On most of its links, the requests of one end or both are lost, while answers pass.
+    FailingCalls,
     LossyLinks,
     SlowLinks,
     ShortDisk,
@@ -19,12 +21,13 @@ enum Lasting {
     WrongClock,
 }
 
-const FAULTS: [Lasting; 10] = [
+const FAULTS: [Lasting; 11] = [
     Lasting::Down,
     Lasting::Down,
     Lasting::Down,
     Lasting::Paused,
     Lasting::DeadLinks,
+    Lasting::FailingCalls,
     Lasting::LossyLinks,
     Lasting::SlowLinks,
     Lasting::ShortDisk,
@@ -84,7 +87,7 @@ impl Run {
                 let off_ms = *self.dice.pick(&[-3_600_000, -30_000, 30_000, 3_600_000]);
                 self.world.host(id, |host| host.clock.set_off(off_ms));
             }
-            Lasting::DeadLinks | Lasting::LossyLinks | Lasting::SlowLinks => {
+            Lasting::DeadLinks | Lasting::FailingCalls | Lasting::LossyLinks | Lasting::SlowLinks => {
                 for (from, to) in (1..=MACHINES).flat_map(|other| [(id, other), (other, id)]) {
                     let conditions = self.bad_link(fault);
                     self.world.net.set_conditions(from, to, conditions);
@@ -96,6 +99,8 @@ impl Run {
     fn bad_link(&mut self, fault: Lasting) -> Conditions {
         let mut link = Conditions::default();
         match fault {
+            Lasting::FailingCalls if self.dice.once_in(4) => {}
+            Lasting::FailingCalls => link.largest_bytes = 0,
             Lasting::LossyLinks => link.resent_permille = self.dice.of(50..800),
             Lasting::SlowLinks => link.delay_ms = 0..self.dice.of(50..1_500),
             _ => link.blocked = self.dice.once_in(2),
