@@ -79,8 +79,7 @@ fn measure(size: usize, options: &Options, ceilings: &Ceilings) -> Result<()> {
     usage::until_idle(&usage::pids(&armed.cluster)?)?;
     // A code for everybody, since it cannot be known beforehand who gets as far as being asked for one.
     armed.wait_for_codes(armed.people.len());
-    armed.people.sort_by_key(Person::last_given);
-    // A user with two equal codes in a row has no fresh one now, and would be the first to log in.
+    // A user with two equal codes in a row has no fresh one now.
     armed.people.retain(Person::has_fresh_code);
     let watch = Watch::start(usage::pids(&armed.cluster)?)?;
     let outcome = passwords::drive(&armed.cluster, &mut armed.people, lasts, |_| None)?;

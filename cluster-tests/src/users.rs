@@ -91,11 +91,6 @@ impl Person {
         usize::from(self.given <= now) + usize::from(self.given < now)
     }
 
-    /// The last timestep whose code was handed out; 0 if none was.
-    pub fn last_given(&self) -> u64 {
-        self.given
-    }
-
     /// Like [`Person::fresh_code`], for a test that never needs more than two codes of a person in 30 seconds.
     pub fn code(&mut self) -> String {
         self.fresh_code()
