@@ -304,7 +304,7 @@ pub const PROGRESS_MS: u64 = 2_000;
 /// How long a node is unable to commit before it logs why, in milliseconds: longer than an election.
 pub const BLOCKED_LOG_MS: u64 = 5_000;
 
-/// How long a leader may reach its quorum only through relays, if the others could elect one that reaches more
+/// How long a leader may need relays to or from its quorum, if the others could elect one that serves more
 /// members. It is longer than one lost probe.
 pub const RELAYED_LEADER: Duration = Duration::from_millis(PROBE_TIMEOUT_MS + 1_000);
 

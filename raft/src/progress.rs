@@ -18,6 +18,7 @@ use tokio::time::Instant;
 use crate::shared::Shared;
 use crate::standing::{is_quorum, is_voter};
 use crate::status::{LinkState, Standing};
+use crate::transport::probe::ProbeResult;
 use crate::{Rank, limits};
 
 /// Why a node cannot commit. Probes carry it, so new variants come last.
@@ -127,8 +128,8 @@ pub struct Observer {
     yielded: Option<(Instant, Duration)>,
     /// When this node's disk was last seen stalled.
     disk_stalled: Option<Instant>,
-    /// Since when this node has led without reaching a quorum on its own links.
-    alone: Option<Instant>,
+    /// Since when this node has led without direct links to a quorum, or from one.
+    relayed: Option<Instant>,
 }
 
 impl Observer {
@@ -185,10 +186,10 @@ impl Observer {
         self.yielded
             .take_if(|(until, pause)| !shared.leads() || now > *until + *pause + longest);
         let is_due = self.yielded.is_none_or(|(until, pause)| now >= until + pause);
-        let is_alone = shared.leads() && shared.gate.standing() == Standing::Alone;
-        self.alone = is_alone.then(|| self.alone.unwrap_or(now));
-        let needs_relays = self.alone.is_some_and(|since| now >= since + limits::RELAYED_LEADER);
-        let is_in_the_way = || should_be_replaced(shared) || (needs_relays && another_would_reach_more(shared));
+        let is_relayed = shared.leads() && (shared.gate.standing() == Standing::Alone || !is_called_by_quorum(shared));
+        self.relayed = is_relayed.then(|| self.relayed.unwrap_or(now));
+        let needs_relays = self.relayed.is_some_and(|since| now >= since + limits::RELAYED_LEADER);
+        let is_in_the_way = || should_be_replaced(shared) || (needs_relays && another_would_serve_more(shared));
         if is_due && shared.leads() && is_in_the_way() {
             tracing::warn!("this leader's links to a majority are bad; letting the other voters elect another");
             let last_pause = self.yielded.map(|(_, pause)| pause);
@@ -216,27 +217,48 @@ fn should_be_replaced(shared: &Shared) -> bool {
     let others = shared.peers.each(|heard| {
         let is_recent = |age| age < Duration::from_millis(limits::YIELD_HEARD_MS);
         let could_vote = heard.latest().is_some_and(|it| is_recent(it.age()) && it.disk_in_order);
-        // Its requests do not arrive, but this node's heartbeats do, if only through a relay, and prevent an election.
-        let is_unheard = heard.reachable().and_then(|it| it.blocked()) == Some(Blocked::NoAnswer);
+        // Its connection to this node has failed, and not this node's to it.
+        let is_unheard = heard.answering().is_some_and(|it| calls_in_vain(shared, it));
         (could_vote && (is_stalled || is_unheard)).then_some(())
     });
     is_quorum(&shared.membership(), &others.into_keys().collect())
 }
 
-/// Whether a voter could be elected without this node, and has a link to a member that this node does not reach.
-fn another_would_reach_more(shared: &Shared) -> bool {
+/// Whether a peer hears this leader, but gets no answer from it.
+fn calls_in_vain(shared: &Shared, seen: &ProbeResult) -> bool {
+    seen.leader == Some(shared.id) && seen.blocked() == Some(Blocked::NoAnswer)
+}
+
+/// The members that a peer calls without a relay.
+fn linked(seen: &ProbeResult) -> impl Iterator<Item = u64> {
+    let working = (seen.links().iter()).filter(|link| matches!(link.state, LinkState::Working { .. }));
+    working.map(|link| link.to)
+}
+
+fn is_called_by_quorum(shared: &Shared) -> bool {
+    let callers = (shared.peers).each(|heard| linked(heard.reachable()?).find(|to| *to == shared.id));
+    is_quorum(&shared.membership(), &callers.into_keys().chain([shared.id]).collect())
+}
+
+/// Whether a voter could be elected without this node, and has links with a member that this node does not serve.
+fn another_would_serve_more(shared: &Shared) -> bool {
     let (members, reachable) = (shared.membership(), shared.peers.reachable());
+    // Nothing is known about a member that is two relays away. If it were taken for unfit, it could stay cut off for ever.
+    let calls = |from: &u64, to: u64| reachable.get(from).is_none_or(|seen| linked(seen).any(|it| it == to));
     let could_vote = |id: &u64| {
-        let Some(seen) = reachable.get(id) else { return false };
-        let refuses = matches!(seen.blocked(), Some(Blocked::Asking | Blocked::InConflict));
-        is_voter(&members, *id) && seen.disk_in_order && !refuses
+        let refuses = |seen: &ProbeResult| matches!(seen.blocked(), Some(Blocked::Asking | Blocked::InConflict));
+        is_voter(&members, *id)
+            && reachable
+                .get(id)
+                .is_none_or(|seen| seen.disk_in_order && !refuses(seen))
     };
+    let is_unserved = |id: &u64| reachable.get(id).is_none_or(|seen| calls_in_vain(shared, seen));
     reachable.iter().any(|(id, seen)| {
-        let working = (seen.links().iter()).filter(|link| matches!(link.state, LinkState::Working { .. }));
-        let linked = Vec::from_iter(working.map(|link| link.to).filter(|to| *to != shared.id));
-        let reaches_more = linked.iter().any(|to| !reachable.contains_key(to));
-        let may_lead = could_vote(id) && seen.rank < Rank::Witness && shared.is_well(seen);
-        let voters = linked.into_iter().filter(could_vote).chain([*id]).collect();
-        reaches_more && may_lead && is_quorum(&members, &voters)
+        let partners = Vec::from_iter(linked(seen).filter(|to| *to != shared.id && calls(to, *id)));
+        let serves_more = partners.iter().any(is_unserved);
+        // A witness would hand over to one of its partners.
+        let may_lead = could_vote(id) && seen.rank <= Rank::Witness && shared.is_well(seen);
+        let voters = partners.into_iter().filter(could_vote).chain([*id]).collect();
+        serves_more && may_lead && is_quorum(&members, &voters)
     })
 }

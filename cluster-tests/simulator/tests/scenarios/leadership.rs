@@ -282,18 +282,6 @@ fn a_leader_that_no_voter_can_call_is_replaced_although_they_remember_a_slow_lin
 }
 
 #[test]
-fn a_leader_that_no_node_can_call_is_replaced_although_a_voter_relays_its_heartbeats() {
-    let mut scenario = Scenario::of(3);
-    let (led, followers) = (scenario.leader(), scenario.followers());
-    scenario.cut_both_ways(led.0, followers[1], true);
-    scenario.pass(3_000);
-    assert_eq!(scenario.leader(), led);
-    scenario.fail_calls(followers[0], led.0);
-    scenario.pass(6_000);
-    assert!(scenario.can_write(followers[1]));
-}
-
-#[test]
 fn a_stalled_leader_is_replaced_although_its_heartbeats_keep_arriving_late() {
     for resent_permille in [700, 750, 800, 850] {
         let mut scenario = Scenario::of(3);

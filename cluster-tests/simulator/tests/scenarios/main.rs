@@ -2,6 +2,7 @@
 //! that must not disturb the others does not.
 #![allow(clippy::unwrap_used)]
 
+mod calls;
 mod clocks;
 mod disks;
 mod distance;

@@ -10,7 +10,7 @@ const VOTERS: [u64; 3] = [1, 2, 3];
 
 impl Scenario {
     /// Three voters, and replicas with the numbers that follow.
-    fn with_replicas(count: u64) -> Self {
+    pub fn with_replicas(count: u64) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let mut dice = Dice::new(1);
         let mut world = World::new(3 + count, folder.path(), dice.fork(1)).unwrap();
@@ -197,19 +197,6 @@ fn it_continues_through_relays_if_no_other_voter_was_elected() {
     scenario.pass(6_000);
     assert_eq!(scenario.login(2, 0, scenario.timestep(0)), Some(ACCEPT));
     assert_eq!(scenario.leader(), led);
-}
-
-#[test]
-fn a_leader_that_no_node_can_call_is_replaced_although_a_replica_relays_its_heartbeats() {
-    let mut scenario = led_through_a_replica();
-    scenario.world.crash(scenario.index(5));
-    scenario.pass(10_000);
-    scenario.cut_both_ways(2, 3, false);
-    scenario.pass(2_000);
-    assert_eq!(scenario.leader().0, 1);
-    scenario.fail_calls(4, 1);
-    scenario.pass(6_000);
-    assert_eq!(scenario.login(3, 0, scenario.timestep(0)), Some(ACCEPT));
 }
 
 #[test]
