@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use crate::shared::Shared;
 use crate::standing::{is_quorum, is_voter};
-use crate::status::{LinkState, Standing};
+use crate::status::Standing;
 use crate::transport::probe::ProbeResult;
 use crate::{Rank, limits};
 
@@ -229,22 +229,16 @@ fn calls_in_vain(shared: &Shared, seen: &ProbeResult) -> bool {
     seen.leader == Some(shared.id) && seen.blocked() == Some(Blocked::NoAnswer)
 }
 
-/// The members that a peer calls without a relay.
-fn linked(seen: &ProbeResult) -> impl Iterator<Item = u64> {
-    let working = (seen.links().iter()).filter(|link| matches!(link.state, LinkState::Working { .. }));
-    working.map(|link| link.to)
-}
-
 fn is_called_by_quorum(shared: &Shared) -> bool {
-    let callers = (shared.peers).each(|heard| linked(heard.reachable()?).find(|to| *to == shared.id));
+    let callers = (shared.peers).each(|heard| heard.reachable()?.reaches(shared.id).then_some(()));
     is_quorum(&shared.membership(), &callers.into_keys().chain([shared.id]).collect())
 }
 
 /// Whether a voter could be elected without this node, and has links with a member that this node does not serve.
 fn another_would_serve_more(shared: &Shared) -> bool {
     let (members, reachable) = (shared.membership(), shared.peers.reachable());
-    // Nothing is known about a member that is two relays away. If it were taken for unfit, it could stay cut off for ever.
-    let calls = |from: &u64, to: u64| reachable.get(from).is_none_or(|seen| linked(seen).any(|it| it == to));
+    // Nothing is known about a member that is two relays away. Taken for unfit, it could stay cut off for ever.
+    let calls = |from: &u64, to: u64| reachable.get(from).is_none_or(|seen| seen.reaches(to));
     let could_vote = |id: &u64| {
         let refuses = |seen: &ProbeResult| matches!(seen.blocked(), Some(Blocked::Asking | Blocked::InConflict));
         is_voter(&members, *id)
@@ -254,7 +248,8 @@ fn another_would_serve_more(shared: &Shared) -> bool {
     };
     let is_unserved = |id: &u64| reachable.get(id).is_none_or(|seen| calls_in_vain(shared, seen));
     reachable.iter().any(|(id, seen)| {
-        let partners = Vec::from_iter(linked(seen).filter(|to| *to != shared.id && calls(to, *id)));
+        let is_partner = |to: &u64| *to != shared.id && seen.reaches(*to) && calls(to, *id);
+        let partners = Vec::from_iter(seen.links().iter().map(|link| link.to).filter(is_partner));
         let serves_more = partners.iter().any(is_unserved);
         // A witness would hand over to one of its partners.
         let may_lead = could_vote(id) && seen.rank <= Rank::Witness && shared.is_well(seen);
